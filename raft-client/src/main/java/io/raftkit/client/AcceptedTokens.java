@@ -4,8 +4,8 @@ import java.util.Collections;
 import java.util.Set;
 
 /**
- * The tokens that a {@link ClientPort} accepts. A permission has several during a rotation, and none if no client may
- * have it. Without any token, every client is refused, unless its server has files of tokens too.
+ * The tokens that a {@link ClientPort} accepts. A set holds several tokens during a rotation, and is empty if no client
+ * may have that permission. If all sets are empty, every client is refused, unless the server also has token files.
  *
  * @param toRead these allow queries, events and the status of servers
  * @param toWrite these also allow sessions

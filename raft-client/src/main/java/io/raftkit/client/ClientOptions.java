@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** How a {@link RaftClient} connects, and its limits. Immutable: each method returns a changed copy. */
+/** How a {@link RaftClient} connects, and its limits. Immutable: each method returns a modified copy. */
 public final class ClientOptions {
     /** No TLS and no token; 10 s for a query; 64 MiB of pending requests. */
     public static final ClientOptions DEFAULTS = new ClientOptions(new ClientSettings(
@@ -106,9 +106,9 @@ public final class ClientOptions {
     }
 
     /**
-     * Sets whether all answers complete their futures on one thread that no other client uses, so that callbacks can
-     * keep state in thread-locals. By default, up to eight open clients of a process have such a thread. Further
-     * clients share threads, which needs fewer threads and wake-ups.
+     * Sets whether this client completes all its futures on one dedicated thread, so that callbacks can keep state in
+     * thread-locals. By default, up to eight open clients of a process have such a thread. Further clients share
+     * threads, which needs fewer threads and wake-ups.
      */
     public ClientOptions ownCallbackThread(boolean isOwn) {
         Callbacks chosen = isOwn ? Callbacks.OWN_THREAD : Callbacks.SHARED_THREADS;

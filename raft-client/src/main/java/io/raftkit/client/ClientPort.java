@@ -47,20 +47,20 @@ import java.util.stream.Stream;
  *
  * <pre>{@code
  * RaftNode node = RaftNode.builder(). ... .build().start();
- * ClientPort port = ClientPort.open(node, "host1:7100");
+ * ClientPort port = ClientPort.open(node, ":7100");
  * }</pre>
  *
  * <p>Every node of a cluster should have one: it answers queries itself, and forwards commands to the leader.
  *
- * <p>Connections are spread over up to eight threads, one for two cores.
+ * <p>Connections are spread over up to eight threads, one for every two cores.
  *
  * <p>The port closes connections that are silent for 5 s or violate the protocol. If a node has several ports, clients
- * learn the one that was opened last. They learn a port on loopback only if they are on the same host.
+ * discover the port that was opened last. A loopback port is advertised only to clients on the same machine.
  */
 public final class ClientPort implements AutoCloseable {
 
     private static final int CLOSE_SECONDS = 5;
-    private static final int NEWS_MILLIS = 100;
+    private static final int UPDATE_MILLIS = 100;
 
     private final PortTarget server;
     private final ClientPortOptions options;
@@ -75,7 +75,7 @@ public final class ClientPort implements AutoCloseable {
     private final Map<EventExecutor, PortLoop> loops = new HashMap<>();
     private final AtomicInteger connections = new AtomicInteger();
 
-    /** One of the loops. It also accepts connections, and has the timers. */
+    /** The event loop that accepts connections and runs the timers, in addition to serving its clients. */
     private final EventLoop loop;
 
     /** Set by the caller of {@link #drain}, because a loop may read further requests before it runs a task. */
@@ -226,7 +226,7 @@ public final class ClientPort implements AutoCloseable {
     private void advertise(HostPort address) {
         loop.execute(() -> server.advertise(address));
         var unused =
-                loop.scheduleWithFixedDelay(() -> log.guard(this::sendNews), 0, NEWS_MILLIS, TimeUnit.MILLISECONDS);
+                loop.scheduleWithFixedDelay(() -> log.guard(this::sendNews), 0, UPDATE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void sendNews() {
@@ -261,7 +261,7 @@ public final class ClientPort implements AutoCloseable {
     }
 
     /**
-     * Begins an orderly stop: accepts no further connections or requests, and sends the clients to other servers.
+     * Starts a graceful shutdown: accepts no further connections or requests, and sends the clients to other servers.
      * Pending requests are still answered, so keep the node running.
      *
      * <pre>{@code
@@ -270,7 +270,8 @@ public final class ClientPort implements AutoCloseable {
      * node.close();
      * }</pre>
      *
-     * @return completes when all answers are sent, or the port is closed. A client that does not read can delay it.
+     * @return completes when all answers are sent, or the port is closed. A client that does not read its answers can
+     *     delay completion.
      */
     public CompletableFuture<Void> drain() {
         try {
@@ -301,7 +302,7 @@ public final class ClientPort implements AutoCloseable {
     @Override
     public void close() {
         if (connections.get() > 0) {
-            log.guard(this::sendNews); // the clients may need the newest member
+            log.guard(this::sendNews); // clients may have to fail over to a newly added member
         }
         channels.close().awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
         sockets.group()

@@ -66,8 +66,8 @@ public final class ClientPortOptions {
     }
 
     /**
-     * Requires tokens: one to read, one to read and write, and one to do all that and change members and leader, and
-     * take snapshots.
+     * Requires tokens: one to read, one to read and write, and one that also allows membership changes, leadership
+     * transfers and snapshots.
      *
      * @throws IllegalArgumentException if one has less than 16 characters, or two are the same
      */
@@ -78,10 +78,11 @@ public final class ClientPortOptions {
 
     /**
      * Requires tokens that can change while the port is open. A client whose token is no longer accepted is
-     * disconnected within a second, and connects again with the token that it has then.
+     * disconnected within a second, and reconnects with its current token.
      *
      * @param accepted is called for each new connection and once a second, one call at a time, on a thread of the port,
-     *     which it must not block. If it throws, the earlier tokens stay in force, or {@link ClientPort#open} fails.
+     *     which it must not block. If it throws, the previous tokens stay valid; if the first call throws,
+     *     {@link ClientPort#open} fails.
      */
     public ClientPortOptions tokens(Supplier<AcceptedTokens> accepted) {
         return new ClientPortOptions(
@@ -104,8 +105,9 @@ public final class ClientPortOptions {
     }
 
     /**
-     * For the port of a host: the client ports of other hosts, at which clients look for groups. By itself, a host
-     * knows only those with which it has shared a group since its start.
+     * Lists the client ports of other hosts, so that clients can look for groups there. Applies only to the port of a
+     * {@code RaftHost}. Without this list, a host knows only the hosts with which it has shared a group since it
+     * started.
      */
     public ClientPortOptions hosts(List<Endpoint> others) {
         return new ClientPortOptions(tls, isPlainTextAllowed, tokens, maxConnections, advertised, List.copyOf(others));

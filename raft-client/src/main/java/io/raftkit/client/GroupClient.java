@@ -17,11 +17,12 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Access to one group of {@code RaftHost}s: see {@link RaftClient#group(String)}. It offers what a {@link RaftClient}
- * offers for a cluster of lone nodes, and ends with that client. Sessions, indexes and events belong to the group.
+ * offers for a cluster of standalone nodes, and stops working when that client is closed. Sessions, indexes and events
+ * belong to the group.
  *
- * <p>If no host has the group, requests fail at once with {@code InvalidRequestException}, or with {@code
- * UnreachableException} if a few hosts cannot be asked. After the group was recovered, restored or created again, they
- * fail with {@code NodeStoppedException}: call {@code group} again.
+ * <p>If no host has the group, requests fail at once with {@code InvalidRequestException}, or with
+ * {@code UnreachableException} if a few hosts are unreachable. After the group was recovered, restored or created
+ * again, they fail with {@code NodeStoppedException}: call {@code group} again.
  */
 public final class GroupClient implements RaftAccess {
     private final GroupId id;
@@ -59,7 +60,10 @@ public final class GroupClient implements RaftAccess {
         return calls.link();
     }
 
-    /** The client ports of the group's members as of the last answer; before the first, the listed servers. */
+    /**
+     * The client ports of the group's members, as last reported by a server. Until a server has answered, returns the
+     * servers that were passed to {@code connect}.
+     */
     public List<Endpoint> servers() {
         return ServerList.named(calls.servers().list().members());
     }

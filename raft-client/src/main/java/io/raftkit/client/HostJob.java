@@ -13,12 +13,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A change of many groups, from {@link RemoteHosts}. Nothing happens until it is {@linkplain #run run}. It runs in this
- * client and stores nothing: after an interruption, run it again, from any client. Run one job at a time. The hosts
- * must run 0.4.0 or later.
+ * An administrative operation on many groups, created by {@link RemoteHosts}. Nothing happens until it is
+ * {@linkplain #run run}. It runs in this client and stores nothing: after an interruption, run it again, from any
+ * client. Run one job at a time. The hosts must run 0.4.0 or later.
  *
- * <p>Both futures fail with {@code InvalidRequestException} if the request does not fit the hosts, and with {@code
- * UnreachableException} if a host does not answer at the start.
+ * <p>The futures of {@link #plan} and {@link #run} fail with {@code InvalidRequestException} if the request is invalid
+ * for the current hosts and groups, and with {@code UnreachableException} if a host does not answer at the start.
  */
 public final class HostJob {
     private final Calls calls;
@@ -29,7 +29,10 @@ public final class HostJob {
         this.job = job;
     }
 
-    /** This job, but these hosts need not answer. It does not see groups that only they have. */
+    /**
+     * Returns a copy of this job that proceeds even if the given hosts do not answer. The job cannot see groups that
+     * exist only on those hosts.
+     */
     public HostJob without(Collection<NodeId> down) {
         return new HostJob(calls, new Job(job.hosts(), job.goal(), Set.copyOf(down)));
     }
@@ -45,10 +48,10 @@ public final class HostJob {
     }
 
     /**
-     * Changes a few groups at a time, until the hosts report the result. A group that fails does not stop the others.
-     * If the future is cancelled, work on no further group begins.
+     * Changes a few groups at a time, until the hosts report the desired state. A group that fails does not stop the
+     * others. If the future is cancelled, the job starts no work on further groups.
      *
-     * @param progress gets lines for an operator, one call at a time; must not block
+     * @param progress receives progress messages for an operator, one call at a time; must not block
      * @return the {@linkplain JobPlan#warnings warnings}; fails with {@code OutcomeUnknownException} if work is left
      */
     public CompletableFuture<List<String>> run(Consumer<String> progress) {

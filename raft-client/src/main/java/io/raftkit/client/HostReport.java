@@ -9,18 +9,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * The replicas that a host reports.
  *
- * @param address its address for other hosts; empty if it has not answered
- * @param replicas all that it stores, by name
+ * @param address the host's Raft address; empty if the host has not answered
+ * @param replicas all replicas that the host stores, sorted by group name
  * @param problem why it has not answered; empty if it has
  */
 public record HostReport(NodeId host, String address, List<Replica> replicas, String problem) {
     /**
-     * The part of a group on one host.
+     * A group's replica on one host.
      *
      * @param role null if the replica does not run
      * @param leader the leader that it knows, if any
      * @param members the members that it knows
-     * @param problem the reason of its health; empty if nothing is wrong
+     * @param problem why the replica is unhealthy; empty if nothing is wrong
      */
     public record Replica(
             GroupId group,

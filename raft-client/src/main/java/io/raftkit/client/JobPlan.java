@@ -3,12 +3,12 @@ package io.raftkit.client;
 import java.util.List;
 
 /**
- * What a {@link HostJob} would do now, in lines for an operator. Their wording may change.
+ * What a {@link HostJob} would do now, as text for an operator. The wording may change.
  *
  * @param tasks one for each group or host that it changes
  * @param waits conditions that should end by themselves, such as an election; further tasks may follow them
- * @param warnings flaws of the result, such as a group with its majority in one zone
- * @param obstacles why the job would fail after its tasks
+ * @param warnings weaknesses of the resulting placement, such as a group with its majority in one zone
+ * @param obstacles problems that the operator must fix; the job would run its tasks and then fail
  */
 public record JobPlan(List<String> tasks, List<String> waits, List<String> warnings, List<String> obstacles) {
     public JobPlan {

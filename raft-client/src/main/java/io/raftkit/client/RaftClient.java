@@ -25,24 +25,31 @@ import java.util.stream.Stream;
  * Access to a cluster from a process that hosts no node. Each server must have a {@link ClientPort}.
  *
  * <pre>{@code
- * RaftClient client = RaftClient.connect("n1=host1:7100", "n2=host2:7100", "n3=host3:7100");
- * Session session = Session.open(client).get();
- * Bytes result = session.propose(command).get();
- * Bytes answer = client.query(query, Consistency.LINEARIZABLE).get();
+ * try (RaftClient client = RaftClient.connect("n1=:7101", "n2=:7102", "n3=:7103")) {
+ *     Session session = Session.open(client).get();
+ *     Bytes result = session.propose(command).get();
+ *     Bytes answer = client.query(query, Consistency.LINEARIZABLE).get();
+ * }
  * }</pre>
  *
+ * <p>This example connects to servers on the same machine. For other machines, pass {@link ClientOptions} with
+ * {@code tls(..)} or {@code plainText()}.
+ *
  * <p>The client connects when it is first used, follows the leader, and switches to another server when one fails. It
- * needs only some of the servers, because each forwards commands to the leader and names the other members. All methods
- * may be called from any thread.
+ * needs only some of the servers, because each forwards commands to the leader and reports the other members. All
+ * methods may be called from any thread.
  *
  * <p>Answers complete their futures one at a time, on a {@linkplain ClientOptions#ownCallbackThread callback thread}. A
- * dependent stage that blocks holds up that client, but no other. In such a stage, {@code get} and {@code join} on a
- * future of the same client throw {@link IllegalStateException}.
+ * dependent stage that blocks stalls only its own client. In such a stage, {@code get} and {@code join} on a future of
+ * the same client throw {@link IllegalStateException}.
  *
- * <p>A request moves away from a server that is silent, cut off or far behind after a quarter of {@code
- * requestTimeout}, or a sixth of the shortest timeout of the client's sessions if that is less, within 0.4 to 2.5 s.
- * After a recovery of its cluster, the client closes: at once if all its servers refuse it, otherwise when no server of
- * the old cluster has answered for {@code requestTimeout}, within 2 to 10 s.
+ * <p>If a server is unresponsive, partitioned or far behind, its requests are retried on another server. The delay is a
+ * quarter of {@code requestTimeout}, or a sixth of the shortest timeout of the client's sessions if that is less,
+ * clamped to between 0.4 and 2.5 s.
+ *
+ * <p>Disaster recovery creates a new cluster, so a client of the old cluster closes itself: immediately if all its
+ * servers refuse it, otherwise when no server of the old cluster has answered for {@code requestTimeout} (clamped to
+ * between 2 and 10 s).
  */
 public final class RaftClient implements RaftAccess, AutoCloseable {
     private final Connections connections;
@@ -63,8 +70,8 @@ public final class RaftClient implements RaftAccess, AutoCloseable {
     }
 
     /**
-     * Like {@link #connect(ClientOptions, List)}, and an address may lack its id. Such an address may lead to another
-     * server with each connection, as that of a load balancer or a Kubernetes Service does.
+     * Like {@link #connect(ClientOptions, List)}, but node ids are optional. An address without an id may reach a
+     * different server on each connection, as a load balancer or a Kubernetes Service does.
      *
      * @param servers {@code id=host:port} or {@code host:port}; one string may list several, separated by commas
      */
@@ -77,11 +84,11 @@ public final class RaftClient implements RaftAccess, AutoCloseable {
     }
 
     /**
-     * Connects to a cluster. Names are looked up at each attempt to connect.
+     * Connects to a cluster. Host names are resolved on each connection attempt.
      *
      * @param servers the id of each node, and the address of its {@link ClientPort}
      * @throws IllegalArgumentException if there is no server
-     * @throws io.raftkit.error.TransportException if the certificate is invalid, or the version of Netty does not fit
+     * @throws io.raftkit.error.TransportException if the certificate is invalid, or the Netty version is incompatible
      */
     public static RaftClient connect(ClientOptions options, List<Endpoint> servers) {
         if (servers.isEmpty()) {
@@ -103,8 +110,8 @@ public final class RaftClient implements RaftAccess, AutoCloseable {
     }
 
     /**
-     * The highest index in any answer to this client. With {@code Consistency.atLeast} and this index, no server
-     * returns an older state than before, and none needs to contact the leader.
+     * The highest log index in any answer to this client. Pass it to {@code Consistency.atLeast} for monotonic reads:
+     * no server then returns an older state than the client has seen, and no server needs to contact the leader.
      */
     public long lastIndex() {
         return calls.lastIndex();
@@ -143,9 +150,9 @@ public final class RaftClient implements RaftAccess, AutoCloseable {
     }
 
     /**
-     * Access to one group of {@code RaftHost}s, through the connections of this client. The client finds
-     * the hosts of the group when it is first used, and keeps only its cluster id and {@code lastIndex} once it is idle
-     * and unreferenced.
+     * Access to one group of {@code RaftHost}s, through the connections of this client. The client finds the hosts of
+     * the group on first use. Once a group is idle and no longer referenced, the client keeps only the group's cluster
+     * id and {@code lastIndex}.
      *
      * <p>The client's own methods reach the group {@code default}.
      *
@@ -161,7 +168,8 @@ public final class RaftClient implements RaftAccess, AutoCloseable {
     }
 
     /**
-     * The groups of all hosts that answer, by name. Fails if no host answers. {@link #hosts} says which do not.
+     * Lists the groups of all reachable hosts, sorted by name. Fails if no host answers. Use {@link #hosts} to find out
+     * which hosts are unreachable.
      */
     public CompletableFuture<List<GroupId>> groups() {
         return RequestFuture.map(

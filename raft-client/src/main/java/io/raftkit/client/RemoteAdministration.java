@@ -37,8 +37,8 @@ import java.util.function.UnaryOperator;
  * Administers a cluster from another process. Every client may ask for the status of servers. Other requests need the
  * administrator token, see {@link ClientPortOptions#tokens(String, String, String)}.
  *
- * <p>A change that takes longer than {@code requestTimeout} fails with {@code OutcomeUnknownException} and continues:
- * ask for the status.
+ * <p>A change that takes longer than {@code requestTimeout} fails with {@code OutcomeUnknownException}, but continues
+ * on the server. Request the status to learn the outcome.
  */
 public final class RemoteAdministration implements Administration {
     private final Calls calls;
@@ -90,14 +90,17 @@ public final class RemoteAdministration implements Administration {
                 Operation.ADD_MEMBER, member.toString(), rules -> rules.add(Member.joining(member, Suffrage.LEARNER)));
     }
 
-    /** Removes a member. Fails with {@code InvalidRequestException} if it is none; see {@link #changeMembership}. */
+    /**
+     * Removes a member. Fails with {@code InvalidRequestException} if the node is not a member, and otherwise completes
+     * like {@link #changeMembership}.
+     */
     public CompletableFuture<Long> removeMember(NodeId member) {
         return change(Operation.REMOVE_MEMBER, member.value(), rules -> rules.remove(member));
     }
 
     /**
-     * Re-adds a member that has lost its data and runs again, as a learner. The leader must run 0.4.0 or later. Fails
-     * with {@code InvalidRequestException} if it has not seen the member without its data.
+     * Re-adds a member that has lost its data and has restarted, as a learner. The leader must run 0.4.0 or later.
+     * Fails with {@code InvalidRequestException} if the leader has not seen the member without its data.
      */
     public CompletableFuture<Long> readmit(NodeId member) {
         Frame request = Requests.of(Operation.READMIT_MEMBER, member.value(), 0, Bytes.EMPTY);
@@ -105,26 +108,26 @@ public final class RemoteAdministration implements Administration {
     }
 
     /**
-     * Rebuilds a member's state from another one: see {@code RaftNode.rebuildState}. If that takes over two seconds,
-     * the future fails with {@code OutcomeUnknownException}; call this again to wait for the same rebuild.
+     * Rebuilds a member's state from another member's state: see {@code RaftNode.rebuildState}. If that takes over two
+     * seconds, the future fails with {@code OutcomeUnknownException}; call this again to wait for the same rebuild.
      */
     public CompletableFuture<Long> rebuildState(NodeId member) {
-        return mend(Operation.REBUILD_STATE, member, Bytes.EMPTY);
+        return repair(Operation.REBUILD_STATE, member, Bytes.EMPTY);
     }
 
-    /** Like {@link #rebuildState(NodeId)}, from a member that you know to be right. */
+    /** Like {@link #rebuildState(NodeId)}, but copies from {@code source}, whose state you know to be correct. */
     public CompletableFuture<Long> rebuildState(NodeId member, NodeId source) {
-        return mend(Operation.REBUILD_STATE, member, Bytes.utf8(source.value()));
+        return repair(Operation.REBUILD_STATE, member, Bytes.utf8(source.value()));
     }
 
-    /** Declares a member's state right after a false alarm: see {@code RaftNode.acceptState}. */
+    /** Declares a member's state correct after a false divergence alarm: see {@code RaftNode.acceptState}. */
     public CompletableFuture<Long> acceptState(NodeId member) {
-        return mend(Operation.ACCEPT_STATE, member, Bytes.EMPTY);
+        return repair(Operation.ACCEPT_STATE, member, Bytes.EMPTY);
     }
 
     /**
-     * Lets a held application version come into force, and completes when it is: see {@code RaftNode.confirmVersion}.
-     * After {@code OutcomeUnknownException}, call this again.
+     * Activates an application version that awaits confirmation, and completes when the version is active: see
+     * {@code RaftNode.confirmVersion}. After {@code OutcomeUnknownException}, call this again.
      */
     public CompletableFuture<Void> confirmVersion(int version) {
         Frame request = Requests.of(Operation.CONFIRM_VERSION, Integer.toString(version), 0, Bytes.EMPTY);
@@ -133,7 +136,7 @@ public final class RemoteAdministration implements Administration {
                         Failure.isOfEarlierRelease(failure)
                                 ? FailureCode.UNSUPPORTED.failure("this needs RaftKit 0.4.0 at all members")
                                 : failure))
-                .thenAccept(inForce -> {}));
+                .thenAccept(active -> {}));
     }
 
     /** Fails if {@link #confirmVersion} would be refused, and changes nothing. Needs RaftKit 0.5.0 at all members. */
@@ -142,8 +145,8 @@ public final class RemoteAdministration implements Administration {
         return calls.asChange(AnyServerCall.ask(calls, request, Frame::value).thenAccept(checked -> {}));
     }
 
-    /** Any server refuses the request for a node that is no member. */
-    private CompletableFuture<Long> mend(Operation operation, NodeId member, Bytes body) {
+    /** Sends a repair request to the member itself. For a non-member, asks any server, which refuses the request. */
+    private CompletableFuture<Long> repair(Operation operation, NodeId member, Bytes body) {
         Frame request = Requests.of(operation, member.value(), 0, body);
         return calls.asChange(status().thenCompose(
                         any -> askUpgraded(any.configuration().concerns(member) ? member : any.id(), request)));
@@ -155,7 +158,10 @@ public final class RemoteAdministration implements Administration {
                         Failure.isOfEarlierRelease(failure) ? Failure.needsUpgrade("node " + server) : failure));
     }
 
-    /** For a server before 0.4.0, the same rule runs here, and the whole configuration is sent. */
+    /**
+     * Requests a membership change. Servers before 0.4.0 do not know these operations, so the client then applies
+     * {@code rule} itself and sends the whole configuration.
+     */
     private CompletableFuture<Long> change(
             Operation operation, String argument, Function<MemberChanges, CompletableFuture<Long>> rule) {
         Frame request = Requests.of(operation, argument, 0, Bytes.EMPTY);
@@ -169,7 +175,7 @@ public final class RemoteAdministration implements Administration {
         return MemberChanges.from(status, this);
     }
 
-    /** Any server's status if the leader cannot be asked. */
+    /** The leader's status, or any server's status if the leader is unknown or unreachable. */
     private CompletableFuture<NodeStatus> leadersStatus() {
         return status().thenCompose(any -> {
             NodeId leader = any.leader();

@@ -55,15 +55,15 @@ import java.util.stream.Collectors;
  * Administers hosts of groups from another process. Every client may ask for reports. Changes need the administrator
  * token, and each concerns the replicas of one host, like the method of {@code RaftHost} with the same name.
  *
- * <p>A change has no timeout, because a move takes as long as its replica needs. If the connection is lost, it fails
- * with {@code OutcomeUnknownException} and may continue. Repeat it to wait for it again.
+ * <p>A change has no timeout, because a move takes as long as the new replica needs to catch up. If the connection is
+ * lost, the change fails with {@code OutcomeUnknownException} and may continue. Repeat the call to resume waiting.
  */
 public final class RemoteHosts {
     static {
         HostsOfClient.findWith(remote -> ((RemoteHosts) remote).hosts);
     }
 
-    /** Half of the least {@code maxPendingBytes}. */
+    /** The size of an upload chunk: half of the smallest allowed {@code maxPendingBytes}. */
     private static final int PIECE_BYTES = 512 << 10;
 
     private final Calls calls;
@@ -76,7 +76,7 @@ public final class RemoteHosts {
         this.hosts = new PortHosts(calls);
     }
 
-    /** Whether the first server that answers is a host of groups, and not a lone node. */
+    /** Whether the first server that answers is a host of groups, rather than a standalone node. */
     public CompletableFuture<Boolean> areHosts() {
         AddressBook addresses = servers.client().addresses();
         CompletableFuture<Boolean> answer = calls.newAnswer();
@@ -99,8 +99,8 @@ public final class RemoteHosts {
     }
 
     /**
-     * Asks the listed hosts, and all that they know, directly or through others. Each has one report, also if it does
-     * not answer; they are sorted by id. Fails if none answers.
+     * Collects reports from the configured hosts and from all hosts that can be discovered through them. Returns one
+     * report per host, including unreachable hosts, sorted by id. Fails if no host answers.
      */
     public CompletableFuture<List<HostReport>> reports() {
         Frame request = Frame.request(Kind.GROUPS, Bytes.EMPTY);
@@ -111,14 +111,20 @@ public final class RemoteHosts {
         });
     }
 
-    /** The version of RaftKit on a host that is listed or was in {@link #reports}; empty before 0.4.0. */
+    /**
+     * The RaftKit version of a host; empty if the host runs a release before 0.4.0. The host must have been passed to
+     * {@code connect} or returned by {@link #reports}.
+     */
     public CompletableFuture<Optional<String>> version(NodeId host) {
         Frame request = Frame.request(Kind.GROUPS, Bytes.EMPTY);
         return new SingleCall<>(calls, request, servers.get(host), reply -> HostReports.decodeVersion(reply.body()))
                 .send();
     }
 
-    /** The {@linkplain io.raftkit.RaftHost#risks risks} of such a host; none before 0.4.0. */
+    /**
+     * The {@linkplain io.raftkit.RaftHost#risks risks} of a host; empty if the host runs a release before 0.4.0. The
+     * host must be known to this client, as for {@link #version}.
+     */
     public CompletableFuture<List<Risk>> risks(NodeId host) {
         Frame request = Frame.request(Kind.GROUPS, Bytes.EMPTY);
         return new SingleCall<>(calls, request, servers.get(host), reply -> HostReports.decodeRisks(reply.body()))
@@ -127,31 +133,32 @@ public final class RemoteHosts {
 
     /**
      * A job that creates the groups {@code prefix-0} to {@code prefix-(count - 1)}, spread over hosts and zones, and
-     * succeeds when all serve. It keeps those that exist, which must have the same number of voters.
+     * succeeds when all of them serve requests. Existing groups are kept, and must have the same number of voters.
      */
     public HostJob createGroups(String prefix, int count, int replicas) {
         return newJob(new CreateGroups(prefix, count, replicas));
     }
 
     /**
-     * A job that gives each group of dead hosts new replicas, and removes the dead members. It names the groups that
-     * have no majority left, and then fails.
+     * A job that replaces the replicas on dead hosts with new replicas, and removes the dead members. If some groups
+     * have lost their majority, the job lists them and fails.
      *
-     * @param targets empty for all hosts. A dead host that runs again with an empty disk gets its own replicas back if
-     *     it is among them
+     * @param targets the hosts that may receive replicas; empty for all hosts. List a dead host here if it has
+     *     restarted with an empty disk and should get its own replicas back
      */
     public HostJob replaceHosts(Collection<NodeId> dead, Collection<NodeId> targets) {
         return newJob(new ReplaceHosts(List.copyOf(dead), List.copyOf(targets)));
     }
 
-    /** A job that moves replicas from the fullest hosts to this one, until it has its share. */
+    /** A job that moves replicas from the most loaded hosts to the given host, until the host has its fair share. */
     public HostJob fillHost(NodeId host) {
         return newJob(new FillHost(host));
     }
 
     /**
-     * A job for a host that returns after it was replaced. It deletes each replica whose removal its leader confirms,
-     * and sets those of superseded clusters aside.
+     * A job that cleans up a host that has returned after being replaced. A replica is deleted if its group's leader
+     * confirms that it is no longer a member. Replicas of clusters that a recovery or restore has superseded are moved
+     * to the directory {@code set-aside}.
      */
     public HostJob cleanHost(NodeId host) {
         return newJob(new CleanHost(host));
@@ -167,7 +174,7 @@ public final class RemoteHosts {
         return newJob(new DrainHost(host, List.copyOf(targets)));
     }
 
-    /** A job that lets a drained host take replicas and leaders again. It moves none. */
+    /** A job that lets a drained host accept replicas and leadership again. The job moves no replicas back. */
     public HostJob undrainHost(NodeId host) {
         return newJob(DrainHost.undo(host));
     }
@@ -177,19 +184,19 @@ public final class RemoteHosts {
     }
 
     /**
-     * Creates and starts a replica, which the application of the host must {@linkplain
-     * io.raftkit.RaftHostBuilder#groups set up}. Call it for each member. Succeeds if the replica exists with these
-     * members, and fails if the host finds a group of this name on a host that is no member.
+     * Creates and starts a replica, which the application of the host must
+     * {@linkplain io.raftkit.RaftHostBuilder#groups set up}. Call it for each member. Succeeds if the replica exists
+     * with these members, and fails if the host finds a group of this name on a host that is not a member.
      *
-     * @param members the first members of the group, with their addresses for other hosts
+     * @param members the initial members of the group, with their Raft addresses
      */
     public CompletableFuture<Void> create(NodeId host, GroupId group, Collection<Endpoint> members) {
         return place(host, Operation.CREATE_GROUP, group.value(), members);
     }
 
     /**
-     * Creates and starts a replica that joins its group at the known members, unless the host has one. Fails if all of
-     * them tell the host that they have no such group.
+     * Creates and starts a replica that joins its group through the {@code known} members, unless the host already has
+     * a replica. Fails if all those members answer that they have no such group.
      */
     public CompletableFuture<Void> join(NodeId host, GroupId group, Collection<Endpoint> known) {
         return place(host, Operation.JOIN_GROUP, group.value(), known);
@@ -202,8 +209,8 @@ public final class RemoteHosts {
 
     /**
      * Sends a backup to a host of 0.4.0 or later, which creates a group from it like {@code GroupBuilder.restore}.
-     * Blocks until the group runs. The host keeps the state in a file meanwhile. It refuses a name that it finds on
-     * another host.
+     * Blocks until the group runs. The host buffers the upload in a file, and refuses the restore if a group of that
+     * name exists on another host.
      *
      * @param backup is read to its end, and not closed
      * @param progress called with the number of bytes that the host has received
@@ -221,7 +228,7 @@ public final class RemoteHosts {
                 progress.accept(sent);
             } while (piece.length == PIECE_BYTES);
         } catch (IOException e) {
-            if (sent > 0) { // a restore without a description fails, and deletes the pieces
+            if (sent > 0) { // a restore without snapshot metadata fails, which makes the host delete the upload
                 var unused = place(host, Requests.of(Operation.RESTORE_GROUP, group.value(), 0, Bytes.EMPTY));
             }
             throw e;
@@ -231,12 +238,14 @@ public final class RemoteHosts {
     }
 
     /**
-     * A job that restores groups, each as a new cluster. It changes nothing if another group has one of the names. A
-     * group that has begun with the same backup keeps its later writes, and gets the voters that it lacks.
+     * A job that restores groups, each as a new cluster. The job changes nothing if an unrelated group has one of the
+     * names. A group that was already restored from the same backup keeps its later writes, and only gets its missing
+     * voters.
      *
-     * @param backups {@code Backups.groupsIn} of raft-server has those of a directory
-     * @param replicas of each group; 0 for its former voters, or as many other hosts if one is gone or drained. With
-     *     0, an import gets three, and the only survivor of a recovery the number before it, if there are enough hosts
+     * @param backups the backup of each group; {@code Backups.groupsIn} in raft-server reads them from a directory
+     * @param replicas the number of replicas per group. With 0, a group returns to its former voters, or to the same
+     *     number of hosts if one of them is gone or drained. If there are enough hosts, 0 also gives imported data
+     *     three replicas, and a backup of a recovery's sole survivor the number from before that recovery
      * @throws IOException if a backup cannot be opened
      */
     public HostJob restoreGroups(Map<GroupId, BackupSource> backups, int replicas) throws IOException {
@@ -259,12 +268,14 @@ public final class RemoteHosts {
     }
 
     /**
-     * A job that recovers each group that has no majority without these hosts. The group begins a new cluster from its
-     * most complete survivor, and gets its former number of voters. Writes that only the lost hosts have are given up,
-     * as the warnings say for each group. The job refuses if one of these hosts answers, or another does not.
+     * A job that recovers each group that has no majority without these hosts. The group starts a new cluster from the
+     * surviving replica with the most up-to-date log, and grows back to its former number of voters. Writes that only
+     * the lost hosts have are lost, as the warnings say for each group. The job refuses if a lost host answers, or any
+     * other host does not.
      *
-     * @param lostForGood by running the job, you confirm that they do not run, and will not start again
-     * @throws IllegalArgumentException if there are none
+     * @param lostForGood the permanently lost hosts. By running the job, you confirm that they are stopped and will not
+     *     start again
+     * @throws IllegalArgumentException if {@code lostForGood} is empty
      */
     public HostJob recoverGroups(Collection<NodeId> lostForGood) {
         return new HostJob(calls, new Job(hosts, new RecoverGroups(Set.copyOf(lostForGood))));
@@ -284,17 +295,17 @@ public final class RemoteHosts {
         }
     }
 
-    /** Deletes the replica of this host for good. Call it for each member to delete the group. */
+    /** Permanently deletes the host's replica. To delete the whole group, call this for each member. */
     public CompletableFuture<Void> remove(NodeId host, GroupId group) {
         return place(host, Operation.REMOVE_GROUP, group.value(), List.of());
     }
 
-    /** Moves the replica of this host to a target, which has its address for other hosts. */
+    /** Moves the host's replica to {@code target}, given with its Raft address rather than its client port. */
     public CompletableFuture<Void> move(NodeId host, GroupId group, Endpoint target) {
         return place(host, Operation.MOVE_GROUP, group.value(), List.of(target));
     }
 
-    /** Moves all replicas of this host to the targets, which have their addresses for other hosts. */
+    /** Moves all of the host's replicas to the targets, given with their Raft addresses. */
     public CompletableFuture<Void> drain(NodeId host, Collection<Endpoint> targets) {
         return place(host, Operation.DRAIN, "", targets);
     }
@@ -309,7 +320,7 @@ public final class RemoteHosts {
         return hosts.change(host, request);
     }
 
-    /** Sends a request that hosts know since 0.4.0. */
+    /** Sends a request that was introduced in 0.4.0. If the host is older, the failure asks for an upgrade. */
     private CompletableFuture<Void> placeNew(NodeId host, Frame request) {
         return calls.asChange(place(host, request)
                 .exceptionallyCompose(failure -> failedFuture(
