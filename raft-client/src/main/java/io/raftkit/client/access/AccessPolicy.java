@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Gives callers their roles: at the client port, over HTTP, and when they ask to join. Thread-safe. */
 public final class AccessPolicy implements RiskSource {
-    private static final String SUPPLIER = "the supplier of tokens has failed, so the earlier tokens stay in force";
+    private static final String SUPPLIER = "the supplier of tokens has failed, so the earlier tokens stay valid";
 
     /** The ports that take requests. */
     public enum Port {
@@ -49,7 +49,7 @@ public final class AccessPolicy implements RiskSource {
         this(files, code, new TransportLog(server + " and its clients"), new AuditLog(server));
     }
 
-    /** The same with other logs. */
+    /** Like the other constructor, but with the given logs. */
     public AccessPolicy(
             Map<Role, Supplier<List<String>>> files,
             @Nullable Supplier<AcceptedTokens> code,
@@ -76,7 +76,7 @@ public final class AccessPolicy implements RiskSource {
         return withoutToken(Port.CLIENT, false).isPresent() ? options : options.tokens(new OfServer(this));
     }
 
-    /** Carries a policy through the options of a port, whose public methods cannot name it. */
+    /** Passes a server's policy through {@link ClientPortOptions}, whose public API cannot mention this class. */
     private record OfServer(AccessPolicy policy) implements Supplier<AcceptedTokens> {
         @Override
         public AcceptedTokens get() {
@@ -84,7 +84,7 @@ public final class AccessPolicy implements RiskSource {
         }
     }
 
-    /** Asks the application for its tokens. It passes a failure on, because there are no earlier ones yet. */
+    /** Loads the application's tokens. A failure is thrown, because at startup there are no tokens to fall back on. */
     public synchronized void start() {
         if (code != null) {
             AcceptedTokens now = Objects.requireNonNull(code.get(), "the supplier of tokens has returned null");
@@ -92,7 +92,7 @@ public final class AccessPolicy implements RiskSource {
         }
     }
 
-    /** Asks again. Call it about once a second. */
+    /** Reloads the application's tokens, and keeps the previous ones on failure. Call this about once a second. */
     public void refresh() {
         try {
             start();
@@ -100,7 +100,7 @@ public final class AccessPolicy implements RiskSource {
             risks = List.of();
         } catch (RuntimeException e) {
             log.warnOnce(SUPPLIER, e.toString());
-            // Without the message, which may quote a token: the role monitor sees risks.
+            // Omit the exception's message: it may quote a token, and the monitor role can read risks.
             risks = List.of(new Risk(Risk.Kind.CREDENTIALS, SUPPLIER + ": see the log"));
         }
         audit.reportOmitted();
@@ -118,7 +118,7 @@ public final class AccessPolicy implements RiskSource {
                 .toList();
     }
 
-    /** The highest role that a token has in a request. Code can limit a file's token at the client port. */
+    /** The highest role that a token has. At the client port, a role set in code overrides the role from a file. */
     public Optional<Role> roleOf(Port port, String token) {
         Optional<Role> inCode = port == Port.CLIENT
                 ? highestRole(token, role -> fromCode.getOrDefault(role, Set.of()))
@@ -140,7 +140,8 @@ public final class AccessPolicy implements RiskSource {
     }
 
     /**
-     * The role of a caller without a token. It depends on which sources exist, so revoking a last token opens nothing.
+     * The role of a caller without a token. It depends on which token sources are configured, not on their content, so
+     * revoking the last token never opens the port.
      *
      * @param isLocal whether only this machine can reach the port
      */
@@ -154,7 +155,7 @@ public final class AccessPolicy implements RiskSource {
         return Optional.of(isLocal ? Role.ADMINISTER : Role.WRITE);
     }
 
-    /** A member can read and change everything, so any token closes joining. */
+    /** Whether joining needs a token. True if any tokens are set, because a member can read and change everything. */
     public boolean needsTokenToJoin() {
         return code != null || !files.isEmpty();
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One line for each administrative call, and for refused requests up to a rate. Thread-safe. */
+/** Logs every administrative call, and refused requests subject to a rate limit. Thread-safe. */
 public final class AuditLog {
     static final int REFUSALS_PER_MINUTE = 20;
 
@@ -55,7 +55,7 @@ public final class AuditLog {
         LOG.info(line(what, role, from, outcome));
     }
 
-    /** Logs that a node may join. It asks until it is a member, and for each group, so one line a minute is enough. */
+    /** Logs that a node may join, at most once a minute, because the node repeats its request for every group. */
     public synchronized void admitted(String what, String from) {
         long now = nanoTime.getAsLong();
         admittedAt.values().removeIf(time -> now - time >= MINUTE);
@@ -92,7 +92,7 @@ public final class AuditLog {
                 + ": " + shown(outcome);
     }
 
-    /** Callers choose parts of these texts. */
+    /** Truncates and escapes a text, because remote callers control parts of it. */
     private static String shown(String text) {
         return Endpoint.printable(
                 text.length() > MAX_CHARACTERS ? text.substring(0, MAX_CHARACTERS) + ".." : text.strip());
