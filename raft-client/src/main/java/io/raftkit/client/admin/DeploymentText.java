@@ -31,9 +31,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Steps, facts and surveys as both ports carry them: {@code (MarkDrained (isDrained true))}. A record is a list of the
- * names and values of its components, so these names never change. Facts may have other fields. A step may not,
- * because each field can be a condition. Malformed text causes an {@link IllegalArgumentException}.
+ * The text encoding of job steps, host facts and surveys, for HTTP and the client port: {@code (MarkDrained (isDrained
+ * true))}. A record is a list of the names and values of its components, so these names must never change. Unknown
+ * fields are ignored in facts, but rejected in a step, where any field may be a precondition. Malformed text causes an
+ * {@link IllegalArgumentException}.
  */
 public final class DeploymentText {
     /** The types whose value is one word. */
@@ -54,7 +55,7 @@ public final class DeploymentText {
                     word -> Configuration.decode(
                             Bytes.wrap(Base64.getUrlDecoder().decode(word)))));
 
-    /** The value of a fact that is null, or that the sender's release does not know. */
+    /** The default, by type, of a field that was omitted because it is null or unknown to the sender's release. */
     private static final Map<Class<?>, Optional<?>> ABSENT = Map.of(
             String.class,
             Optional.of(""),

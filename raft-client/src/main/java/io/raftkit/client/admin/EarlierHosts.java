@@ -15,14 +15,14 @@ import io.raftkit.model.NodeStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Hosts before 0.4.0, which report less and know no steps. */
+/** Adapts hosts before 0.4.0, which report fewer facts and cannot run job steps. */
 public final class EarlierHosts {
-    /** In place of an address that such a host does not tell. */
+    /** The placeholder for member addresses, which these hosts do not report. */
     public static final String NO_ADDRESS = "unknown";
 
     private EarlierHosts() {}
 
-    /** All terms and indexes are 0, and all members count as voters. */
+    /** Converts an old host's report. All terms and indexes are 0, and all members count as voters. */
     public static HostFacts facts(HostReport report) {
         List<ReplicaFacts> replicas = report.replicas().stream()
                 .map(each -> new ReplicaFacts(
@@ -42,9 +42,9 @@ public final class EarlierHosts {
                 : new NodeStatus(host, replica.role(), 0, replica.leader(), 0, 0, 0, 0, 0, configuration, 0);
     }
 
-    /** The refusal of a step. */
+    /** The failure for a job step that is addressed to an old host. */
     public static RaftException needsUpgrade(NodeId host) {
         return FailureCode.UNSUPPORTED.failure(
-                "host " + host + " runs a release before 0.4.0, which knows no jobs: upgrade it");
+                "host " + host + " runs a release before 0.4.0, which cannot run jobs: upgrade it");
     }
 }

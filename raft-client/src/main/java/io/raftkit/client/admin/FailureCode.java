@@ -13,27 +13,28 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 
 /**
- * Why an operation has failed. Both ports send the {@link #label}, so no caller needs to read the message. In Java, the
- * code travels with one of the exceptions of the API, whose set is closed.
+ * Why an operation has failed. HTTP and the client port both send the {@link #label}, so no caller needs to parse the
+ * message. In Java, the code is attached to an API exception as a suppressed exception, because the set of exception
+ * types is closed.
  */
 public enum FailureCode {
     INVALID,
     NOT_ALLOWED,
     NO_GROUP,
     NO_MEMBER,
-    /** The request is for a node, but names no group of this host. */
+    /** The request needs a group, because the server is a multi-group host, but specifies none. */
     GROUP_NEEDED,
     GROUP_EXISTS,
     MEMBER_EXISTS,
     /** The member to readmit is not known to have lost its data. */
     NOT_LOST,
-    /** The present state, or other work, does not allow it. */
+    /** The request conflicts with the current state or with another running operation. */
     CONFLICT,
     NOT_RESTORED,
     UNSUPPORTED,
-    /** The replica is stored, but has no node. */
+    /** The replica is stored, but not running. */
     NOT_RUNNING,
-    /** The server cannot pass the request on. */
+    /** The server cannot forward the request, because it does not know the target's address. */
     NO_ADDRESS,
     UNAVAILABLE,
     /** The server has stopped waiting for a change that continues. */
@@ -59,7 +60,7 @@ public enum FailureCode {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** Empty for a label that a later version has added, or none. */
+    /** Parses a label. Returns empty if the label is empty or unknown, such as one from a later release. */
     public static Optional<FailureCode> parse(String label) {
         return Stream.of(values()).filter(code -> code.label().equals(label)).findAny();
     }
@@ -80,7 +81,7 @@ public enum FailureCode {
                 });
     }
 
-    /** Gives this code to an exception that is not shared yet. */
+    /** Attaches this code to an exception. This modifies the exception, so it must not be shared yet. */
     public RaftException mark(RaftException failure) {
         failure.addSuppressed(new Mark(this));
         return failure;
@@ -94,7 +95,7 @@ public enum FailureCode {
                 .findFirst();
     }
 
-    /** The code that a failure was given, or else that of its type. */
+    /** The code attached to a failure, or else the default code for its exception type. */
     public static FailureCode of(Throwable failure) {
         return given(failure).orElseGet(() -> ofType(cause(failure)));
     }
@@ -115,7 +116,7 @@ public enum FailureCode {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
-    /** The message of a failure, with its cause unless it names that. */
+    /** The message of a failure, followed by the message of its cause unless that is already included. */
     static String reason(Throwable failure) {
         Throwable cause = cause(failure);
         // The message of a FileSystemException may be only the name of the file.

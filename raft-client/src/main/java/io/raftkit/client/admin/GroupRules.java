@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The checks before a replica is created. A host that does not answer holds up none of them for long. */
+/** The checks before a replica is created. Requests time out, so an unreachable host delays them only briefly. */
 final class GroupRules {
     private static final int ANSWER_SECONDS = 5;
 
     private GroupRules() {}
 
-    /** The sorted ids of at least one host, none of which is named twice. */
+    /** Returns the sorted ids. Fails if the list is empty or contains a host twice. */
     static List<NodeId> ids(List<Endpoint> hosts) {
         List<NodeId> ids = hosts.stream().map(Endpoint::id).distinct().sorted().toList();
         if (ids.isEmpty() || ids.size() < hosts.size()) {
@@ -25,7 +25,7 @@ final class GroupRules {
         return ids;
     }
 
-    /** The hosts that are done have a replica of the group. */
+    /** Asks the hosts for the group. In the result, {@code done} lists the hosts that have a replica. */
     static CompletableFuture<Outcomes> find(GroupId group, Collection<NodeId> hosts, OtherHosts others) {
         return Outcomes.of(hosts, id -> others.members(id, group).orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS));
     }
@@ -34,7 +34,9 @@ final class GroupRules {
         return hosts.stream().filter(id -> !left.contains(id)).toList();
     }
 
-    /** The members would not notice a group of the same name on other hosts, and clients might reach either. */
+    /**
+     * Refuses a name that non-members use. The two groups would not notice each other, and clients might reach either.
+     */
     static void requireFreeName(GroupId group, List<NodeId> members, Outcomes found) {
         List<NodeId> strangers = except(found.done(), members);
         if (!strangers.isEmpty()) {
@@ -43,7 +45,7 @@ final class GroupRules {
         }
     }
 
-    /** A replica with a misspelt name would wait for ever. */
+    /** Refuses to join a group that none of the given hosts has: with a misspelt name, a replica would wait forever. */
     static void requireJoinable(GroupId group, Outcomes found) {
         if (found.done().isEmpty()
                 && found.failed().values().stream().allMatch(each -> FailureCode.of(each) == FailureCode.NO_GROUP)) {

@@ -46,7 +46,7 @@ public final class HostOperations {
 
     private static final int POLL_MILLIS = 50;
 
-    /** Longer than the default time of listening, and shorter than the time for which clients wait. */
+    /** Limits the wait for bootstrap: longer than the default bootstrap delay, and shorter than client timeouts. */
     private static final int MAX_POLLS = 60;
 
     private final RaftHost host;
@@ -54,7 +54,7 @@ public final class HostOperations {
     private final Restores restores;
     private final Map<GroupId, Move> moves = new ConcurrentHashMap<>();
 
-    /** The failure of a move does not concern the next node of that group. */
+    /** Forgets a failed move when the group's node closes, so that the failure is not reported for the next node. */
     private final HostListener forgetting = new HostListener() {
         @Override
         public void closed(GroupId group, RaftNode node) {
@@ -62,7 +62,7 @@ public final class HostOperations {
         }
     };
 
-    /** For each client port, the other hosts as it reaches them with a token. */
+    /** One function per open client port. Given a token, it returns access to the other hosts through that port. */
     private final List<Function<String, OtherHosts>> clientPorts = new CopyOnWriteArrayList<>();
 
     private final List<Endpoint> listed;
@@ -85,7 +85,7 @@ public final class HostOperations {
     }
 
     /**
-     * The operations of a server's host, before it opens any port, and until it calls {@link #stop}.
+     * Creates the operations for a server's host. Call this before opening any port, and {@link #stop} at shutdown.
      *
      * @param listed the other hosts in its settings
      * @param uploads the directory for backups that arrive; null for a server in memory
@@ -103,7 +103,7 @@ public final class HostOperations {
         return operations;
     }
 
-    /** The operations for a client port, until it calls {@link #portClosed}. */
+    /** Registers a client port, and returns its host's operations. The port must call {@link #portClosed} later. */
     public static HostOperations portOpens(RaftHost host, Function<String, OtherHosts> port) {
         synchronized (OPEN) {
             HostOperations operations = OPEN.computeIfAbsent(
@@ -204,7 +204,10 @@ public final class HostOperations {
                 .thenCompose(started -> awaitBeginning(group, members));
     }
 
-    /** A replica that has not begun keeps waiting for the members of the first request, at their addresses there. */
+    /**
+     * Checks the requested members against a replica that may not have bootstrapped yet. Such a replica keeps the
+     * members and addresses from the request that created it, so a request with different ones must not report success.
+     */
     private CompletableFuture<Void> awaitBeginning(GroupId group, List<Endpoint> members) {
         List<Endpoint> first = LocalHost.of(host).firstMembers(group);
         if (Set.copyOf(first).equals(Set.copyOf(members))) {
@@ -219,7 +222,10 @@ public final class HostOperations {
         });
     }
 
-    /** A group of one member first listens for its former cluster. The next request should find it begun. */
+    /**
+     * Polls until the group has bootstrapped, so that the caller's next request can use it. Even a single-member group
+     * delays its bootstrap, in case a former cluster contacts it.
+     */
     private CompletableFuture<Void> awaitMembers(GroupId group, int polls) {
         boolean isWaiting = host.node(group)
                 .filter(node -> node.status().configuration().members().isEmpty())
@@ -232,7 +238,7 @@ public final class HostOperations {
                 .thenCompose(left -> awaitMembers(group, left));
     }
 
-    /** Creates and starts a replica that asks the known members to add it, unless one runs. */
+    /** Creates and starts a replica that asks the known members to add it, unless a replica is already running. */
     public CompletableFuture<Void> join(GroupId group, List<Endpoint> known, OtherHosts others) {
         List<NodeId> ids = GroupRules.ids(known);
         List<NodeId> asked = GroupRules.except(ids, List.of(host.id()));
@@ -259,7 +265,7 @@ public final class HostOperations {
         });
     }
 
-    /** Deletes a replica. The members of its group stay. */
+    /** Deletes the local replica, without changing the group's membership. */
     public CompletableFuture<Void> remove(GroupId group) {
         return workers.run(group, () -> {
             requireStored(group);
@@ -268,7 +274,7 @@ public final class HostOperations {
         });
     }
 
-    /** Moves a replica, or waits for the move that runs. */
+    /** Moves a replica. If the same move is already in progress, waits for it. */
     public synchronized CompletableFuture<Void> move(GroupId group, Endpoint target) {
         Move running = moves.get(group);
         if (running != null && !running.result().isDone()) {
@@ -286,7 +292,7 @@ public final class HostOperations {
         return move.result().copy();
     }
 
-    /** Moves all replicas, or waits for the drain that runs if that uses no other targets. */
+    /** Moves all replicas away. Joins a drain in progress, provided that its targets are all among {@code targets}. */
     public synchronized CompletableFuture<Void> drain(Collection<Endpoint> targets) {
         CompletableFuture<Void> running = drain;
         List<NodeId> ids = targets.stream().map(Endpoint::id).toList();
@@ -300,7 +306,7 @@ public final class HostOperations {
         return running.copy();
     }
 
-    /** A request that the host finds invalid at this stage does not fit the members, or the target. */
+    /** Reports an invalid move or drain as a conflict: at this stage, the cause is the membership or the target. */
     private CompletableFuture<Void> placed(CompletableFuture<Void> change) {
         return change.whenComplete((done, failure) -> onChange.run())
                 .exceptionallyCompose(failure -> failedFuture(
@@ -317,7 +323,7 @@ public final class HostOperations {
         return Optional.ofNullable(drain);
     }
 
-    /** The sorted members that a replica knows; none if it does not run, or has not begun. */
+    /** The sorted members that a replica knows; empty if the replica is stopped or has not bootstrapped. */
     public List<NodeId> members(GroupId group) {
         requireStored(group);
         return host.node(group).stream()
@@ -333,7 +339,7 @@ public final class HostOperations {
         }
     }
 
-    /** The refusal of a request for a group without a node. */
+    /** The failure for a request to a group that this host does not have, or that is not running. */
     public static RaftException absent(RaftHost host, GroupId group) {
         if (!host.isStored(group)) {
             return noGroup(host.id(), group);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class HostsOfClient {
     /** Hosts that also send backups. */
     public interface WithBackups extends Hosts {
-        /** Opens a backup of this cluster, whichever others have its name. */
+        /** Opens a backup of exactly this cluster, even if other clusters have the same group name. */
         CompletableFuture<SnapshotStream> backup(SurveyedGroup group);
     }
 

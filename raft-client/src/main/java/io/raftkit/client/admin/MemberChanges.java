@@ -46,7 +46,7 @@ public record MemberChanges(
         return new MemberChanges(administration, () -> status, () -> completedFuture(0L), member -> Optional.empty());
     }
 
-    /** Whether two texts name one address. Looks no name up; an empty host and {@code localhost} are loopback. */
+    /** Whether two addresses are equal, without DNS lookups. An empty host and {@code localhost} mean loopback. */
     public static boolean isSameAddress(String one, String other) {
         return normal(one).equals(normal(other));
     }
@@ -73,10 +73,10 @@ public record MemberChanges(
     }
 
     /**
-     * Takes the next step of a replacement. The first adds the successor as a learner, also at the address of the old
-     * member. Once it has connected, the second gives it a vote and removes the old member, in one change that waits
-     * until it has caught up. Nothing changes in between, if the successor is no learner, or if the old member has
-     * no vote to pass on.
+     * Takes the next step of a replacement. The first step adds the successor as a learner, which may reuse the old
+     * member's address. Once the successor has connected, the second step promotes it and removes the old member, in
+     * one change that waits for the successor to catch up. The call changes nothing if the successor has not connected
+     * yet or is not a learner, or if the old member is not a voter.
      */
     public CompletableFuture<Long> replace(NodeId old, Endpoint successor) {
         return change(status -> {
@@ -159,12 +159,15 @@ public record MemberChanges(
             return completedFuture(status);
         }
         return catchUp.get()
-                .exceptionally(failure -> 0L) // the leader refuses a change of outdated members
+                .exceptionally(failure -> 0L) // safe: the leader refuses a change based on a stale configuration
                 .completeOnTimeout(0L, 1, TimeUnit.SECONDS)
                 .thenApply(index -> view.get());
     }
 
-    /** This node may have stopped waiting for a leader that still leads, and has begun to change the members. */
+    /**
+     * Reports an unknown outcome as "in progress" if this follower sees that the leader of the same term has started to
+     * change the configuration.
+     */
     private Throwable explained(NodeStatus before, Throwable failure) {
         NodeStatus now = view.get();
         boolean isUnderWay = FailureCode.cause(failure) instanceof OutcomeUnknownException

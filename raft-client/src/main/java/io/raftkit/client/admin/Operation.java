@@ -9,7 +9,7 @@ public enum Operation {
     /** The replicas of a host, or one of them. */
     LIST_GROUPS,
 
-    /** Replaces the whole configuration. Only over the client port, for {@code Administration} in Java. */
+    /** Replaces the whole configuration. Available only over the client port, for {@code Administration} in Java. */
     CHANGE_MEMBERS,
     ADD_MEMBER,
     REMOVE_MEMBER,

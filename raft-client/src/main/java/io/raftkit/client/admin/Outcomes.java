@@ -43,7 +43,7 @@ record Outcomes(List<NodeId> done, Map<NodeId, Throwable> failed) {
                 .findFirst();
     }
 
-    /** Throws unless all hosts have succeeded. The hosts that have not follow {@code what}, each with its reason. */
+    /** Throws unless all hosts have succeeded. The message is {@code what}, then each failed host with its reason. */
     void requireAll(String what) {
         if (!failed.isEmpty()) {
             String reasons = failed.entrySet().stream()

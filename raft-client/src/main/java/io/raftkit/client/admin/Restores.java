@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class Restores {
     private static final Logger LOG = LoggerFactory.getLogger(Restores.class);
 
-    /** So that restores leave threads for other changes. */
+    /** Limits concurrent restores, so that worker threads remain for other changes. */
     private static final int MAX_OPEN = 2;
 
     private static final Duration MAX_PAUSE = Duration.ofMinutes(1);
@@ -46,7 +46,7 @@ public final class Restores {
 
         volatile @Nullable Path file;
 
-        // Guarded by the restores.
+        // Guarded by the enclosing {@code Restores}.
         long bytes;
         long touchedAt;
         boolean isWriting;
@@ -90,7 +90,7 @@ public final class Restores {
         }
     }
 
-    /** Appends a piece. Offset 0 begins anew. */
+    /** Appends a chunk to the group's upload. Offset 0 restarts the upload. */
     public synchronized CompletableFuture<Void> upload(GroupId group, long offset, Bytes piece) {
         Upload former = uploads.get(group);
         Path parent = directory;
@@ -120,7 +120,7 @@ public final class Restores {
                 .copy();
     }
 
-    /** An upload that was given up makes room for the next. */
+    /** Deletes abandoned uploads, and returns whether another upload may start. */
     private boolean hasRoom() {
         uploads.values().removeIf(upload -> {
             boolean isOver = !upload.isBusy() && System.nanoTime() - upload.touchedAt > MAX_PAUSE.toNanos();
@@ -140,11 +140,11 @@ public final class Restores {
             Path file = upload.file;
             if (file == null) {
                 DurableFiles.createDirectories(directory);
-                file = Files.createTempFile(directory, "raftkit-", SUFFIX); // which only this user can read
+                file = Files.createTempFile(directory, "raftkit-", SUFFIX); // readable only by this user
                 upload.file = file;
             }
             try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-                channel.truncate(offset).position(offset); // drops the part of a piece that has failed
+                channel.truncate(offset).position(offset); // drops the remains of a failed write
                 ByteBuffer bytes = piece.asByteBuffer();
                 while (bytes.hasRemaining()) {
                     channel.write(bytes);
@@ -169,7 +169,7 @@ public final class Restores {
         Upload upload = uploads.get(group);
         Path file = upload == null ? null : upload.file;
         if (upload == null || file == null || upload.isWriting || (upload.hasSucceeded() && !host.isStored(group))) {
-            throw FailureCode.CONFLICT.failure("no whole backup of group " + group
+            throw FailureCode.CONFLICT.failure("no complete backup of group " + group
                     + " is here: send its pieces first, as 'raftkit group restore' does");
         }
         upload.touchedAt = System.nanoTime();
@@ -181,7 +181,10 @@ public final class Restores {
         return upload.result.copy();
     }
 
-    /** The new cluster would supersede the one that the backup is from, and take its clients. */
+    /**
+     * Refuses the restore if another host has the group. The restored cluster would supersede that running cluster, and
+     * take over its clients.
+     */
     private CompletableFuture<Void> checkName(GroupId group, OtherHosts others) {
         silentAt.values().removeIf(time -> System.nanoTime() - time > MAX_PAUSE.toNanos());
         return GroupRules.find(group, GroupRules.except(others.known(), silentAt.keySet()), others)

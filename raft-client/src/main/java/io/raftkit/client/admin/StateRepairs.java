@@ -7,15 +7,18 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules for mending the state of a member, which only its own server can do. Each request completes with the index
- * of the last entry in that state.
+ * The rules for repairing the state of a member, which only its own server can do. Each request completes with the
+ * index of the last entry in that state.
  */
 public record StateRepairs(RaftNode node) {
 
-    /** Shorter than the time for which clients wait. */
+    /** How long a request waits for the rebuild. Shorter than client timeouts. */
     private static final int ANSWER_SECONDS = 2;
 
-    /** Fails as {@link FailureCode#UNDER_WAY} if it takes long. A repeated request then waits for the same rebuild. */
+    /**
+     * Rebuilds the state. Fails with {@link FailureCode#UNDER_WAY} after two seconds. A repeated request then waits for
+     * the same rebuild.
+     */
     public CompletableFuture<Long> rebuild(NodeId member, @Nullable NodeId source) {
         requireOwn(member);
         return (source == null ? node.rebuildState() : node.rebuildState(source))

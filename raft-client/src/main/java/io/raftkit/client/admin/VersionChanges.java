@@ -7,13 +7,13 @@ import java.util.concurrent.TimeUnit;
 
 /** The rules for confirming an application version, at any member. */
 public record VersionChanges(RaftNode node) {
-    /** Before the version, it asks only for a {@link #check}. Servers of 0.4.0 refuse it as no number. */
+    /** A prefix of the version that requests only a {@link #check}. Servers of 0.4.0 reject it as not a number. */
     public static final String DRY_RUN = "check-";
 
-    /** Shorter than the time for which clients wait. */
+    /** How long a request waits for the activation. Shorter than client timeouts. */
     private static final int ANSWER_SECONDS = 8;
 
-    /** Completes with the version once it is in force. Fails as {@link FailureCode#UNDER_WAY} if that takes long. */
+    /** Completes with the version once it is active. Fails with {@link FailureCode#UNDER_WAY} on timeout. */
     public CompletableFuture<Long> confirm(String text) {
         if (text.startsWith(DRY_RUN)) {
             return check(text.substring(DRY_RUN.length()));
@@ -22,8 +22,8 @@ public record VersionChanges(RaftNode node) {
         return node.confirmVersion(version)
                 .thenApply(done -> true)
                 .completeOnTimeout(false, ANSWER_SECONDS, TimeUnit.SECONDS)
-                .thenApply(isInForce -> {
-                    if (!isInForce) {
+                .thenApply(isActive -> {
+                    if (!isActive) {
                         throw FailureCode.UNDER_WAY.failure("application version " + version + " is not in force yet,"
                                 + " but may be confirmed: start all members, and repeat the request");
                     }

@@ -12,16 +12,18 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Creates and removes a group on all its members, by asking each for one of its {@link HostOperations}: no message
- * between hosts creates or removes a replica. Runs in the server that got an HTTP request, or in a tool that reaches
- * the client ports. Each change can be repeated.
+ * Creates and removes a group on all its members, by asking each for one of its {@link HostOperations}: no Raft message
+ * creates or removes a replica. Runs in the server that got an HTTP request, or in a tool that reaches the client
+ * ports. Each change can be repeated.
  *
  * @param home the server itself; for a tool, a host that has the group if there is one
  */
 public record WholeGroups(NodeId home, Hosts hosts) {
     /** All hosts, including {@link WholeGroups#home}. */
     public interface Hosts extends OtherHosts {
-        /** Whether a change can be sent at once. Other hosts tell their address when they share a group with home. */
+        /**
+         * Whether the host's address is known now. Others advertise theirs once they share a group with {@code home}.
+         */
         boolean isReachable(NodeId host);
 
         CompletableFuture<?> create(NodeId host, GroupId group, List<Endpoint> members);
@@ -53,7 +55,7 @@ public record WholeGroups(NodeId home, Hosts hosts) {
     }
 
     private CompletableFuture<Void> createInSteps(GroupId group, List<Endpoint> members, List<List<NodeId>> steps) {
-        List<NodeId> owners = steps.get(0); // only they can tell whether the members are those of the group
+        List<NodeId> owners = steps.get(0); // only hosts that have the group can verify its members
         CompletableFuture<Outcomes> all = Outcomes.of(owners, id -> hosts.create(id, group, members));
         for (List<NodeId> step : steps.subList(1, steps.size())) {
             all = all.thenCompose(before -> before.refusal().isPresent()
@@ -64,7 +66,7 @@ public record WholeGroups(NodeId home, Hosts hosts) {
         return all.thenAccept(outcomes -> outcomes.requireAll("group " + group + " was not created on "));
     }
 
-    /** The replica at home goes last: it knows the members, so the request can be repeated. */
+    /** Removes the replica on {@code home} last: it knows the members, so a failed request can be repeated. */
     public CompletableFuture<?> remove(GroupId group, List<NodeId> members) {
         return Outcomes.of(GroupRules.except(members, List.of(home)), id -> removeIfPresent(id, group))
                 .thenCompose(outcomes -> {

@@ -15,9 +15,9 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs changes that wait for the disk or the application, which the thread of a port must not. */
+/** Runs changes that block on the disk or the application, so that they stay off the ports' event loops. */
 final class Workers {
-    /** Creations that run at the same time share their syncs. */
+    /** Many threads, because concurrent group creations share their disk syncs. */
     private static final int THREADS = 16;
 
     private static final Logger LOG = LoggerFactory.getLogger(Workers.class);
@@ -30,7 +30,7 @@ final class Workers {
 
     private final ThreadPoolExecutor pool;
 
-    /** The last change of each group that has any. */
+    /** The most recently queued change of each group. The group's next change waits for it. */
     private final Map<GroupId, CompletableFuture<Void>> last = new ConcurrentHashMap<>();
 
     Workers(NodeId host) {
@@ -73,15 +73,15 @@ final class Workers {
 
     private static RaftException busy() {
         return FailureCode.UNAVAILABLE.failure(
-                "this server stops, or has too many changes to make: nothing was changed");
+                "this server is stopping, or has too many queued changes: nothing was changed");
     }
 
-    /** A long task asks this, and gives up. */
+    /** Long-running tasks poll this, and abort when it is true. */
     boolean isClosed() {
         return pool.isShutdown();
     }
 
-    /** Begins no further task. It interrupts none, because that would close the files that they use. */
+    /** Starts no further tasks. Running tasks are not interrupted, because an interrupt would close their files. */
     void close() {
         pool.shutdown();
     }
@@ -89,7 +89,7 @@ final class Workers {
     void awaitEnd() {
         try {
             if (!pool.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("a change of the groups has not ended within {} s", CLOSE_SECONDS);
+                LOG.warn("stopping although a change to a group is still running after {} s", CLOSE_SECONDS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
