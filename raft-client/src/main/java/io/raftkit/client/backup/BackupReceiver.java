@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
 
 /** Reads the pieces of a {@link BackupSender} as a stream. */
 public final class BackupReceiver extends InputStream {
-    /** The way to a sender. */
+    /** The source of the pieces: a connection to the sender. */
     public interface Pieces extends Closeable {
         /** Waits for the next piece. */
         Bytes next() throws IOException;
@@ -58,7 +58,7 @@ public final class BackupReceiver extends InputStream {
             return piece.slice(1);
         }
         boolean isFailure = !piece.isEmpty() && piece.at(0) == BackupSender.FAILURE;
-        throw new IOException(isFailure ? piece.slice(1).toUtf8() : "the server sent something else than a backup");
+        throw new IOException(isFailure ? piece.slice(1).toUtf8() : "the server's response is not a backup");
     }
 
     @Override

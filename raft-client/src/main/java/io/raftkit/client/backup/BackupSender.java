@@ -50,7 +50,7 @@ public final class BackupSender implements AutoCloseable {
         return created;
     });
 
-    // Used on that thread.
+    // Accessed only on the backup thread.
     private @Nullable CompletableFuture<SnapshotStream> opening;
     private @Nullable SnapshotStream opened;
     private int attempts;
@@ -63,7 +63,7 @@ public final class BackupSender implements AutoCloseable {
         this.node = node;
     }
 
-    /** The next piece; empty after the last. Not after {@link #close}. */
+    /** The next piece; empty after the last. Must not be called after {@link #close}. */
     public CompletableFuture<Bytes> next() {
         return CompletableFuture.supplyAsync(this::nextOrFailure, thread);
     }
