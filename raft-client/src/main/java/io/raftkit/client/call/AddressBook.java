@@ -14,17 +14,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * The addresses that a client knows apart from any group: the listed ones, and those that hosts have named as their
- * peers. Decides which of the addresses that servers name are of use here. Changed on the event loop.
+ * The addresses that a client knows independently of any group: the listed (configured) servers, and the peers that
+ * hosts advertise. Also decides which advertised addresses this client can use. Modified only on the event loop.
  */
 public final class AddressBook {
     private final List<Endpoint> listed;
     private final Balancer balancer;
 
-    /** The first address that servers have named for each listed one, if the listed one may be its alias. */
+    /** The first advertised address of each listed server that the client seems to reach through a proxy or NAT. */
     private final Map<NodeId, Endpoint> aliased = new HashMap<>();
 
-    /** By the host that has named them: one that shares no group with a peer any more may have an old address. */
+    /** Peer addresses, by reporting host. Kept apart because a host may report a stale address of a former peer. */
     private final Map<Endpoint, Map<NodeId, Endpoint>> named = new HashMap<>();
 
     /** By host, its peers whose address it expects to hear soon. */
@@ -65,7 +65,7 @@ public final class AddressBook {
         return firstHost;
     }
 
-    /** Whether the hosts are known only from a balancer, which may hide others. A new host names no peers. */
+    /** Whether unknown hosts may be behind the load balancer, because no host has reported any peers yet. */
     boolean mayLackHosts() {
         return balancer.exists()
                 && hasHosts()
@@ -74,7 +74,7 @@ public final class AddressBook {
                                 .allMatch(host.getKey().id()::equals));
     }
 
-    /** The hosts that exist, but cannot be asked yet. */
+    /** The hosts that are known to exist, but whose client address is not known yet. */
     public List<NodeId> withoutAddress() {
         return awaited.values().stream()
                 .flatMap(List::stream)
@@ -84,7 +84,7 @@ public final class AddressBook {
                 .toList();
     }
 
-    /** Takes the peers of a host; the parameters are those of {@link #unlisted}. */
+    /** Records the peers that a host reports; the parameters are those of {@link #unlisted}. */
     void learnHosts(MemberPorts peers, Endpoint source, boolean isOnThisHost) {
         Map<NodeId, Endpoint> known = named.computeIfAbsent(source, host -> new HashMap<>());
         unlisted(peers, source, isOnThisHost).forEach(peer -> known.put(peer.id(), peer));
@@ -105,7 +105,7 @@ public final class AddressBook {
     }
 
     /**
-     * The addresses of a directory that this client can dial, and that are not listed.
+     * The advertised addresses that this client can dial, and that are not listed.
      *
      * @param source the server that has sent the directory, as the client has dialled it
      * @param isOnThisHost whether that server is on the client's host, so that loopback addresses mean the same to both
@@ -125,7 +125,10 @@ public final class AddressBook {
                 .toList();
     }
 
-    /** A client that reaches the servers through a proxy or NAT keeps to it, until a server's own address changes. */
+    /**
+     * Whether to ignore an advertised address because the client reaches that server through a proxy or NAT. If the
+     * server later advertises a different address, the client uses that one.
+     */
     private boolean isAlias(Endpoint address, boolean isTranslated) {
         if (isTranslated && listed.stream().anyMatch(each -> each.id().equals(address.id()))) {
             aliased.putIfAbsent(address.id(), address);

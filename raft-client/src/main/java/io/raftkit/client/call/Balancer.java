@@ -17,10 +17,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reaches servers through addresses without an id, where each connection may lead to another one. The rest of the
- * client sees ordinary servers, such as {@code n2=balancer:7100}. While one of them lacks a connection, this class
- * dials again and again, and gives each connection to the server that has answered it. If the balancer does not lead
- * to a server, the server's own address is tried last.
+ * Reaches servers through a load balancer: an address without a node id, where each connection may reach a different
+ * server. The rest of the client sees ordinary servers, such as {@code n2=balancer:7100}. While one of them lacks a
+ * connection, this class dials repeatedly, and gives each connection to the server that has answered it. If the
+ * balancer does not lead to a server, the server's own address is tried last.
  *
  * <p>Until servers are found, an endpoint with the id {@link #ANY} stands for them. Used on the event loop.
  */
@@ -33,13 +33,19 @@ public final class Balancer {
     /** A balancer that chooses at random misses a running server in fewer than one of 3,000 searches. */
     private static final int ATTEMPTS_PER_SERVER = 8;
 
-    /** The first search ends after this many attempts without a new server, and each after as many failures in a row. */
+    /**
+     * Initial discovery ends after this many attempts that find no new server. Any search ends after this many
+     * consecutive failures.
+     */
     private static final int FRUITLESS_ATTEMPTS = 5;
 
-    /** An attempt that hangs holds up the next one for this time. */
+    /** How long to wait for a pending attempt before starting the next one in parallel. */
     private static final Duration STAGGER = Duration.ofMillis(250);
 
-    /** A server that was missed earns a further attempt in this time, so that a dead one causes few connections. */
+    /**
+     * After a failed search, a server's next search gets one more attempt per elapsed interval of this length. This
+     * keeps a dead server from causing many connections.
+     */
     private static final long NANOS_PER_ATTEMPT = TimeUnit.SECONDS.toNanos(1);
 
     /** The search for one server. */
@@ -89,7 +95,7 @@ public final class Balancer {
         }
     }
 
-    /** Whether this is an address without an id, and so no server. */
+    /** Whether the endpoint is an address without a node id, rather than a specific server. */
     public static boolean isAny(Endpoint endpoint) {
         return endpoint.id().equals(ANY);
     }
@@ -99,12 +105,12 @@ public final class Balancer {
         return !addresses.isEmpty();
     }
 
-    /** Whether the connections to this server are made here. */
+    /** Whether connections to this server go through the load balancer. */
     boolean serves(Endpoint server) {
         return isAny(server) || server.equals(endpoints.get(server.id()));
     }
 
-    /** A server in a message. The balancer's address must not pass for its own. From any thread. */
+    /** Names a server in a message, so that the balancer's address is not mistaken for the server's. Thread-safe. */
     String describe(Endpoint server) {
         return serves(server) && !isAny(server) ? server.id() + " via " + server.address() : server.toString();
     }
@@ -118,7 +124,10 @@ public final class Balancer {
         return endpoints.computeIfAbsent(id, same -> new Endpoint(id, address));
     }
 
-    /** The servers that have answered, and were not missed since; none during the first search. From any thread. */
+    /**
+     * The servers that were reached, and for which no search has failed since. Empty during initial discovery.
+     * Thread-safe.
+     */
     List<Endpoint> found() {
         return hasExplored ? List.copyOf(reached) : List.of();
     }
@@ -130,7 +139,7 @@ public final class Balancer {
         }
     }
 
-    /** Begins to search for a server. Reports nothing to its connection before it returns. */
+    /** Starts searching for a server. Never calls back into the server's connection synchronously. */
     void find(Endpoint server) {
         wanted.putIfAbsent(server, new Wanted());
         dialIfWanted();
@@ -149,7 +158,7 @@ public final class Balancer {
         if (wanted.containsKey(server) || !backoff.tryAttempt(now)) {
             return false;
         }
-        missedAt.put(server.id(), now); // the pause earns no attempts
+        missedAt.put(server.id(), now); // the backoff time does not add to the attempt budget
         return true;
     }
 
@@ -158,7 +167,7 @@ public final class Balancer {
         backoffs.remove(server);
     }
 
-    /** Looks for a further server, because the known ones may not name it. */
+    /** Dials once more to discover servers that the known servers may not report. */
     void explore() {
         if (hasExplored && System.nanoTime() - dialledAt > NANOS_PER_ATTEMPT) {
             dial(ANY);
@@ -194,7 +203,7 @@ public final class Balancer {
         }
     }
 
-    /** An attempt has led to this server, which may have refused it. */
+    /** Called when an attempt has reached this server, even if the server refused the connection. */
     void answered(ClientChannel attempt, Endpoint answering) {
         Endpoint server = endpoint(answering.id(), answering.address());
         boolean isNew = reached.add(server);
@@ -216,7 +225,7 @@ public final class Balancer {
         goOnAfter(attempt);
     }
 
-    /** An attempt has ended before a server has named itself. */
+    /** Called when an attempt fails before the server has identified itself. */
     void failed(ClientChannel attempt, Remedy remedy, String reason) {
         wanted.values().forEach(search -> {
             search.failuresInARow++;

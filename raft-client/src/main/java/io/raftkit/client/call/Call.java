@@ -30,13 +30,13 @@ abstract class Call {
     /** The number of the request on that connection. */
     long number;
 
-    /** The checks of the connection since the request was written. */
+    /** The number of periodic router checks since the request was written. */
     int checksWaited;
 
     /** Whether the server has reported that it executes this query. */
     boolean isExecuting;
 
-    /** Whether this attempt or an earlier one was taken from a server that left it waiting. */
+    /** Whether this attempt or an earlier one was withdrawn from a stalled server. */
     boolean wasAbandoned;
 
     Call(Frame request, long deadline, @Nullable GroupAttachment target) {
@@ -53,7 +53,7 @@ abstract class Call {
         return request.kind() == Kind.EVENTS;
     }
 
-    /** Whether another server may get the request although this one has not answered it. */
+    /** Whether the request may be resent to another server while it is unanswered. */
     final boolean isMovable() {
         return isWatch()
                 || (target == null
@@ -74,8 +74,8 @@ abstract class Call {
     abstract CompletableFuture<?> answer();
 
     /**
-     * The open session that sends the request. Its requests keep their order, and wait beyond their deadline while
-     * their connection works: on a slow link, a copy would only queue behind them.
+     * The id of the session that sends the request. A session's requests keep their order, and do not time out while
+     * their connection works: on a slow link, a retry would only queue behind the original.
      */
     long session() {
         return NO_SESSION;

@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
 /** What the calls of one group share: their memory, their futures, and the highest index in any answer. */
 @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
 public final class Calls {
-    /** The time that the event loop has to fail a call after its deadline. It knows the reason better. */
+    /**
+     * How long after a deadline the fallback sweep waits, so that the event loop can fail the call with a more precise
+     * reason.
+     */
     private static final Duration GRACE = Duration.ofMillis(500);
 
     private final Servers servers;
@@ -38,7 +41,7 @@ public final class Calls {
 
     private final AtomicBoolean isSweepScheduled = new AtomicBoolean();
 
-    /** Set while a failure is delivered that has come because no host had the group. */
+    /** True while a failure is being delivered whose cause is that no host has the group. */
     private volatile boolean wasGroupUnknown;
 
     Calls(Servers servers) {
@@ -65,7 +68,9 @@ public final class Calls {
         return new RequestFuture<>(isOwnThread);
     }
 
-    /** The future of a change. As at a node, {@code cancel} does not claim to have withdrawn it. */
+    /**
+     * Creates the future of a change. As on a node, {@code cancel} returns false, because the change may still happen.
+     */
     public <T> CompletableFuture<T> newChange() {
         return new RequestFuture<>(isOwnThread) {
             @Override
@@ -76,7 +81,10 @@ public final class Calls {
         };
     }
 
-    /** The result of several steps as {@link #newChange}. A dependent stage would claim that cancel withdraws it. */
+    /**
+     * Wraps a multi-step operation in a {@link #newChange} future. A plain dependent stage would report a successful
+     * cancel although the change may still happen.
+     */
     public <T> CompletableFuture<T> asChange(CompletableFuture<T> steps) {
         CompletableFuture<T> answer = newChange();
         var unused = steps.handle((result, failure) ->
@@ -169,7 +177,10 @@ public final class Calls {
         });
     }
 
-    /** A session asks this when a request has failed. By then, a later request may have begun another search. */
+    /**
+     * Whether no host has the group. Sessions ask this after a failure, when a later request may already have reset the
+     * router's flag by starting a new search.
+     */
     boolean isGroupUnknown() {
         return wasGroupUnknown || servers.router().isGroupUnknown();
     }
@@ -193,8 +204,8 @@ public final class Calls {
     }
 
     /**
-     * Fails the future of the call. The callback of a deadline runs apart from the answers. A final refusal is an
-     * answer like any other, and must not cost a thread.
+     * Fails the call's future. A possible timeout completes on a separate thread, so that its callbacks and those of
+     * answers cannot block each other. A permanent refusal completes inline, like any answer.
      */
     private void failNow(Call call, RaftException failure) {
         CompletableFuture<?> answer = call.answer();

@@ -46,7 +46,7 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
-    /** Requests are copied into direct memory only up to this limit, and one more. */
+    /** Limits the direct memory for unsent requests. One request may exceed the limit. */
     private static final WriteBufferWaterMark WRITE_BUFFER = new WriteBufferWaterMark(128 << 10, 256 << 10);
 
     private final Endpoint server;
@@ -66,7 +66,7 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
         this.client = client;
     }
 
-    /** Connects once the token is known. Reports nothing to the owner before it returns. */
+    /** Connects once the token is known. Never calls back into the owner synchronously. */
     void open(CompletableFuture<String> supplied) {
         supplied.whenComplete((shown, failure) -> client.schedule(Duration.ZERO, () -> {
             if (shown == null) {
@@ -133,7 +133,7 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
         return welcome;
     }
 
-    /** How many bytes may be written now; none while the socket is behind. */
+    /** How many bytes may be written now; 0 while the write buffer is full. */
     long room() {
         return channel == null || hasEnded || !channel.isWritable() ? 0 : channel.bytesBeforeUnwritable();
     }
@@ -169,7 +169,7 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
             end(objection.get());
             return;
         }
-        // A refusal names no server, so behind a balancer the client compares the clusters itself.
+        // A refusal would not identify the server, so behind a balancer the client checks the cluster id itself.
         Hello hello = owner == null
                 ? new Hello(server.id(), ClusterId.NONE, String.valueOf(token), ClientHandshake.ANY_SERVER_REVISION)
                 : new Hello(
@@ -203,7 +203,7 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Reads again when the replies that wait now are delivered. */
+    /** Applies backpressure: if callbacks are behind, stops reading until the queued replies are delivered. */
     private void pauseIfBehind(Channel open) {
         if (client.isBehind() && open.config().isAutoRead()) {
             open.config().setAutoRead(false);
@@ -227,11 +227,12 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         boolean isReset = cause instanceof SocketException || isNativeFailure(cause);
-        // A refusal arrives as a reset or as a close, by chance. With two texts, each attempt would be logged.
+        // A rejected connection shows as either a reset or a close. Use one message for both, or the log's
+        // deduplication would not suppress the repeats.
         end(isReset && welcome == null ? CLOSED + likelyCause(ctx) : Sockets.reason(cause));
     }
 
-    /** By name, because the native transport is optional. */
+    /** Compares the class name, because the native transport may not be on the class path. */
     private static boolean isNativeFailure(Throwable cause) {
         return cause instanceof NotYetConnectedException
                 || cause.getClass().getSimpleName().equals("NativeIoException");
@@ -278,7 +279,7 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Closes the connection without a report. */
+    /** Closes the connection without notifying its owner. */
     void discard() {
         hasEnded = true;
         if (channel != null) {

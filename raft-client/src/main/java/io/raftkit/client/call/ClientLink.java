@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** How a session reaches the cluster through a client. Each request is sent once: the session sends it again. */
+/** How a session reaches the cluster through a client. Each request is sent once: retries are up to the session. */
 final class ClientLink implements SessionLink, SessionOpenLimiter.Owner, LeaderAwareLink, ExplainedLink {
 
     private final SessionOpenLimiter openings = new SessionOpenLimiter(this);
@@ -112,7 +112,7 @@ final class ClientLink implements SessionLink, SessionOpenLimiter.Owner, LeaderA
         return servers.cluster();
     }
 
-    /** The server checks it as well. A command that never fits would block its session. */
+    /** Rejects a command that could never be sent, and would block its session. The server validates commands too. */
     @Override
     public void check(Bytes command) {
         if (command.length() > options.maxPendingBytes() / 2) {

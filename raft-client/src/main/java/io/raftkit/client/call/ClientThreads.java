@@ -25,7 +25,7 @@ final class ClientThreads {
         return loop;
     }
 
-    /** Returns whether this was the last client of the loop, which then begins to end. */
+    /** Returns whether this was the last client of the loop, which then starts to shut down. */
     synchronized boolean release(SharedLoop loop) {
         boolean isLast = clients.merge(loop, -1, Integer::sum) == 0;
         if (isLast) {

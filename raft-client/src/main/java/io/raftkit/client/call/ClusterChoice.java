@@ -15,16 +15,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides which cluster a new client belongs to. After the first server has named one, the client asks the others. It
- * takes the cluster of a majority, or the only one that was named in time. Otherwise it takes none, and its calls fail
- * with the names of all. Used on the event loop.
+ * Decides which cluster a new client belongs to. After the first server has reported a cluster id, the client asks the
+ * other servers. It chooses the cluster of a majority, or the only cluster that was reported in time. Otherwise calls
+ * fail with a message that lists all clusters. Used on the event loop.
  *
- * <p>A host may return with a replica of a group that was restored or recovered without it. So a cluster on hosts must
- * show that it can serve, by a leader or by a majority of its members. Until one does, all known hosts are asked. A
- * cluster from which another one was restored or recovered is not taken, even if it has a leader.
+ * <p>A host may come back with a stale replica of a group that was restored or recovered in its absence. So on hosts, a
+ * cluster must show that it can serve, by having a leader or a majority of its members. Until a cluster does, all known
+ * hosts are asked. A cluster that a restore or recovery has superseded is not chosen, even if it has a leader.
  *
- * <p>A group that {@link UsedGroups} has dropped searches all known hosts for its former cluster. If the choice is
- * another one, the group ends as if it had stayed in memory: the caller's indexes are void there.
+ * <p>If {@link UsedGroups} has evicted a group, the next use searches all known hosts for the group's previous cluster.
+ * If a different cluster wins, the group is closed, as it would have been without the eviction, because the caller's
+ * log indexes mean nothing in the new cluster.
  */
 final class ClusterChoice {
     /** How many checks of the router the choice waits for silent servers. */
@@ -32,10 +33,10 @@ final class ClusterChoice {
 
     private final Servers servers;
 
-    /** An answer still counts after its server has stopped: its restart must not decide for the other cluster. */
+    /** The cluster id that each server reported. Kept when a server stops, so that a restart cannot tip the choice. */
     private final Map<NodeId, ClusterId> answers = new TreeMap<>();
 
-    /** The clusters that have shown that they can serve. Those of lone nodes need not. */
+    /** The clusters that have shown that they can serve. Clusters of standalone nodes always count. */
     private final Set<ClusterId> able = new HashSet<>();
 
     private final Map<ClusterId, List<NodeId>> members = new HashMap<>();
@@ -59,7 +60,7 @@ final class ClusterChoice {
         chosen = cluster;
     }
 
-    /** Whether clusters were named, and none is chosen. No server may get a call then. */
+    /** Whether servers have reported clusters, but the choice is still undecided. No calls may be sent meanwhile. */
     boolean isOpen() {
         return chosen.equals(ClusterId.NONE) && !answers.isEmpty();
     }
@@ -69,7 +70,7 @@ final class ClusterChoice {
         return isWaiting;
     }
 
-    /** Whether a host has named a cluster that has taken the place of the chosen one. */
+    /** Whether a host has reported a cluster that supersedes the chosen one. */
     boolean isSuperseded() {
         return isSuperseded;
     }

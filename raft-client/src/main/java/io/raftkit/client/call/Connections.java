@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What all groups of a client share: its event loop, its memory, and one connection to each address. */
 public final class Connections {
-    /** While more bytes of replies wait for callbacks, the client reads no further ones. */
+    /** The client stops reading while more than this many bytes of replies wait for their callbacks. */
     private static final long MAX_UNDELIVERED_BYTES = 4 << 20;
 
     private final ClientSettings options;
@@ -55,7 +55,7 @@ public final class Connections {
     /** Runs {@link #answers}; null if the shared threads do. */
     private final @Nullable OwnThread ownThread;
 
-    /** For deadlines and sessions, which go on while a callback blocks. */
+    /** Runs deadline and session timers, which must keep working while a callback blocks. */
     private final Lane timer;
 
     private final CallbackThreads apart;
@@ -99,7 +99,9 @@ public final class Connections {
         return balancer;
     }
 
-    /** Asks for the token, unless the last request is pending: a supplier that hangs gets no further threads. */
+    /**
+     * Calls the token supplier, unless the last call is pending, so that a hanging supplier ties up no more threads.
+     */
     CompletableFuture<String> tokenAfter(CompletableFuture<String> last) {
         if (options.token() instanceof ClientSettings.FixedToken fixed) {
             return CompletableFuture.completedFuture(fixed.get());
@@ -120,7 +122,7 @@ public final class Connections {
         return pendingBytes;
     }
 
-    /** The calls of a group, or of {@link Frame#HOST}. A group whose cluster has ended begins anew. */
+    /** The calls of a group, or of {@link Frame#HOST}. A group that was closed after a recovery gets fresh state. */
     public Calls calls(String group) {
         Calls calls = groups.open(group);
         if (isClosed) {
@@ -134,7 +136,7 @@ public final class Connections {
         return groups.hasNamed();
     }
 
-    /** The cluster of the group {@code default}, which is the only one of a lone node. */
+    /** The cluster of the group {@code default}, which is the only group of a standalone node. */
     ClusterId defaultCluster() {
         Calls calls = groups.get(GroupId.DEFAULT.value());
         return calls == null ? ClusterId.NONE : calls.servers().cluster();
@@ -145,7 +147,7 @@ public final class Connections {
         return hosts.computeIfAbsent(server, address -> new HostConnection(address, this));
     }
 
-    /** Keeps an idle client connected to some host, so that it learns of new ones before all that it knows are gone. */
+    /** Reconnects even an idle client, so that it discovers new hosts before all hosts that it knows are retired. */
     void hostLost() {
         if (!isClosed && hosts.values().stream().noneMatch(HostConnection::isOpen)) {
             addresses.listed().forEach(server -> to(server).dial());
@@ -174,7 +176,7 @@ public final class Connections {
         }
     }
 
-    /** Runs a task apart from the event loop, even while a callback blocks, unless the client is closed first. */
+    /** Runs a task off the event loop, even while a callback blocks, unless the client is closed first. */
     public void scheduleOnTimer(Duration delay, Runnable task) {
         schedule(delay, () -> timer.add(() -> runIfOpen(task)));
     }
@@ -236,7 +238,10 @@ public final class Connections {
         });
     }
 
-    /** Whether answers or deadlines depend on the current thread. A thread asks this before it waits for the client. */
+    /**
+     * Whether the current thread delivers this client's answers or timeouts, so that blocking on the client would
+     * deadlock. Called before blocking; if the thread serves other clients, it is replaced.
+     */
     boolean isOwnThread() {
         boolean isOwn = answers.isCurrentThread() || timer.isCurrentThread() || loop.inEventLoop();
         if (!isOwn) {
@@ -249,7 +254,7 @@ public final class Connections {
         return isClosed;
     }
 
-    /** Waits until the pending futures have failed, except on a thread that has to fail them. */
+    /** Closes the client. Waits until pending futures have failed, unless called on one of the client's own threads. */
     public void close() {
         synchronized (this) {
             if (isClosed) {

@@ -34,7 +34,9 @@ public final class EventsCall extends RetriedCall {
             this.answer = answer;
         }
 
-        /** Frees the slot at the server. A call that is not sent yet is dropped before that. */
+        /**
+         * Frees the request's slot on the server. An unsent call needs no action, because it is dropped before sending.
+         */
         void cancel() {
             EventsCall call = present;
             if (call != null && call.sentTo != null) {

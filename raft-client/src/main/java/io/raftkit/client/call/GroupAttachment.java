@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * also after a failure, over the {@link HostConnection} that all groups share. Used on the event loop.
  */
 public final class GroupAttachment {
-    /** At a host, further requests of a group wait in the client. The host would refuse them at twice as much. */
+    /** Limits a group's in-flight bytes at a host to half of what the host accepts. Further requests are queued. */
     private static final long WINDOW_BYTES = Limits.MAX_LOAD / 2;
 
     /** A request of this length may take a while on a slow link. */
@@ -50,7 +50,7 @@ public final class GroupAttachment {
     /** The number of the attachment; 0 until it was requested. */
     private long attachment;
 
-    /** Whether it opens with the next frame, which names the leader: the {@link ClusterChoice} needs that. */
+    /** Whether opening waits for the next frame, which reports the leader. {@link ClusterChoice} needs the leader. */
     private boolean awaitsLeader;
 
     private boolean isOpen;
@@ -59,7 +59,7 @@ public final class GroupAttachment {
     /** The id of the leader as the server has last reported it; empty if it knows none, null before a report. */
     private @Nullable String leader;
 
-    /** The checks since the first request after which no byte has arrived; -1 if no reply is due. */
+    /** The number of checks for which a reply has been due without any byte arriving; -1 if no reply is due. */
     private int silentChecks = -1;
 
     /** {@link HostConnection#arrivals} when {@link #silentChecks} began. */
@@ -114,7 +114,7 @@ public final class GroupAttachment {
         return servers.prefix();
     }
 
-    /** Whether it is attached at a host of groups, and not connected to a lone node. */
+    /** Whether the server is a host of groups rather than a standalone node. */
     boolean isAtHost() {
         return host != null && host.hasGroups();
     }
@@ -128,7 +128,10 @@ public final class GroupAttachment {
         return isBusy() || sent.bytes() > 0;
     }
 
-    /** Whether it is open, and of the client's cluster. A server without a cluster might yet join another one. */
+    /**
+     * Whether the attachment is open and the server is in the client's cluster. A server without a cluster might yet
+     * join another one.
+     */
     boolean isUsable() {
         return isOpen()
                 && cluster.equals(servers.cluster())
@@ -148,7 +151,7 @@ public final class GroupAttachment {
         return hasFailed() && remedy == asked;
     }
 
-    /** Why it is not usable, unless that was long ago. */
+    /** Why this server is not usable. Failures older than {@code requestTimeout} are not reported. */
     Optional<String> problem() {
         if (isOpen() && servers.choice().isOpen() && !cluster.equals(ClusterId.NONE)) {
             return Optional.of(name() + ": it belongs to the cluster " + cluster + ", and too few others do");
@@ -160,7 +163,7 @@ public final class GroupAttachment {
         return isConnecting() ? Optional.of(name() + ": no connection yet") : Optional.empty();
     }
 
-    /** Begins to attach, unless it is attached or has just failed. A host may have got the group since it was asked. */
+    /** Attaches, unless attached or just failed. "No such group" is retried at once: the group may have arrived. */
     void connect() {
         if (host == null && (needs(Remedy.NO_GROUP) || !hasFailedWithin(HostConnection.PAUSE)) && !servers.isClosed()) {
             host = servers.client().to(server);
@@ -200,7 +203,7 @@ public final class GroupAttachment {
         }
     }
 
-    /** Requests for this server alone pass a full window: they find out why it is full. */
+    /** Requests addressed to this server bypass a full window, because status probes must find out why it is full. */
     private boolean mayWrite(CallQueue queue) {
         return !queue.isEmpty()
                 && !servers.choice().isWaiting()
@@ -231,7 +234,7 @@ public final class GroupAttachment {
         return call.request.numbered(call.number);
     }
 
-    /** {@link #silentChecks}, which bytes of any group end: the host is there, even if this group is stuck. */
+    /** Returns {@link #silentChecks}. Bytes for any group reset it: the host is alive even if this group is stuck. */
     private int silence() {
         if (host == null || host.arrivals() != arrivals) {
             silentChecks = -1;
@@ -348,7 +351,7 @@ public final class GroupAttachment {
         }
     }
 
-    /** Ends an attachment without calls, which is no failure. */
+    /** Detaches an idle group, without recording a failure. */
     void release() {
         if (host != null && host.hasGroups()) {
             host.release(this);
@@ -356,7 +359,7 @@ public final class GroupAttachment {
         }
     }
 
-    /** Records the server's cluster, and ends the attachment if that is another one than the client's. */
+    /** Records the server's cluster, and ends the attachment if it differs from the client's. */
     private boolean belongsTo(ClusterId named) {
         cluster = named;
         boolean isAccepted = servers.choice().accepts(server.id(), named);
@@ -368,7 +371,7 @@ public final class GroupAttachment {
         return isAccepted;
     }
 
-    /** Goes on with all that has waited for the {@link ClusterChoice}. */
+    /** Resumes the work that was waiting for the {@link ClusterChoice}. */
     void choiceEnded() {
         Frame members = earlyMembers;
         earlyMembers = null;
@@ -400,7 +403,7 @@ public final class GroupAttachment {
         }
     }
 
-    /** The socket takes bytes again. */
+    /** Called when the socket is writable again. */
     void resume() {
         write(waiting);
         servers.router().dispatch();
@@ -423,7 +426,7 @@ public final class GroupAttachment {
             opened(frame.cluster());
             servers.router().leaderReported(this);
         } else if (!isOpen) {
-            return; // of an earlier attachment
+            return; // a stale frame from an earlier attachment
         } else if (frame.kind() == Kind.LEADER) {
             leader = frame.text();
             if (belongsTo(frame.cluster())) {

@@ -2,7 +2,10 @@ package io.raftkit.client.call;
 
 import io.raftkit.model.ClusterId;
 
-/** The highest index in any answer of a group, and the cluster in which it is valid. Each has one writer. */
+/**
+ * The highest index in any answer of a group, and the cluster in which it is valid. Each value has a single writer
+ * thread.
+ */
 final class HighestIndex {
     private volatile ClusterId cluster = ClusterId.NONE;
     private volatile long index;
@@ -33,7 +36,7 @@ final class HighestIndex {
         hasEnded = true;
     }
 
-    /** Whether a later use of the group needs nothing of this. */
+    /** Whether this object can be forgotten, because its cluster has ended or no index was seen. */
     boolean isVoid() {
         return hasEnded || index == 0;
     }

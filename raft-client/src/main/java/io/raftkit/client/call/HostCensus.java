@@ -14,7 +14,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Sends one request to each address of a host, once. A host names its peers before it answers. */
+/**
+ * Sends a request once to every known host address. Hosts report their peers before they answer, so those peers are
+ * asked too.
+ */
 public final class HostCensus<T> {
     private final Calls calls;
     private final Servers servers;

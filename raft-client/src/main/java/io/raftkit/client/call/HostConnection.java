@@ -20,9 +20,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's connection to one address, which the {@link GroupAttachment}s of its groups share. At a host, each of
- * them attaches itself to its group. A lone node has only the group {@code default}, whose attachment is the connection
- * itself. Used on the event loop.
+ * A client's connection to one address, which the {@link GroupAttachment}s of its groups share. At a host, each of them
+ * attaches itself to its group. A standalone node has only the group {@code default}, whose attachment is the
+ * connection itself. Used on the event loop.
  */
 final class HostConnection {
     /** After a failure, the next attempt to connect waits for this time. */
@@ -42,7 +42,7 @@ final class HostConnection {
     private long mayDialAt = System.nanoTime();
     private boolean isDialDue;
 
-    /** Of all groups, so that a late reply to an earlier attachment matches no call. */
+    /** The last request number. Shared by all groups, so that a late reply to an earlier attachment matches no call. */
     private long lastNumber;
 
     private long arrivals;
@@ -91,7 +91,7 @@ final class HostConnection {
         isLate = false;
     }
 
-    /** Whether it has failed, or a group has waited for it in vain, and no byte has arrived since. */
+    /** Whether the connection has failed or a wait for it has timed out, and no byte has arrived since. */
     boolean isLate() {
         return isLate;
     }
@@ -100,7 +100,7 @@ final class HostConnection {
         isLate = true;
     }
 
-    /** Begins to connect, unless there is a connection. However many groups ask, attempts keep their distance. */
+    /** Connects unless a connection exists. Attempts are rate-limited, however many groups ask. */
     void dial() {
         long wait = mayDialAt - System.nanoTime();
         if (channel != null || isDialDue || client.isClosed()) {
@@ -142,7 +142,7 @@ final class HostConnection {
         opened();
     }
 
-    /** Begins to attach a group. Reports nothing to it before it returns. */
+    /** Starts attaching a group. Never calls back into that group synchronously. */
     void attach(GroupAttachment group) {
         GroupAttachment earlier = attached.put(group.group(), group);
         if (earlier != null) {
@@ -178,7 +178,7 @@ final class HostConnection {
         }
     }
 
-    /** Ends the attachment of a group. At a lone node, that ends the connection. */
+    /** Ends the attachment of a group. At a standalone node, that ends the connection. */
     void detach(GroupAttachment group, Remedy remedy, String reason) {
         if (!isAttached(group)) {
             return;
@@ -193,7 +193,7 @@ final class HostConnection {
         }
     }
 
-    /** Ends the attachment of an idle group at a host, without a report to it. */
+    /** Ends the attachment of an idle group at a host, without notifying the group. */
     void release(GroupAttachment group) {
         write(group, List.of(new Frame(Kind.DETACH, 0, 0, "", Bytes.EMPTY)));
         attached.remove(group.group());
@@ -222,7 +222,7 @@ final class HostConnection {
         }
     }
 
-    /** The socket takes bytes again. A group that fills it goes to the end of the line. */
+    /** Lets blocked groups write again, in turn. A group that fills the socket goes to the back of the queue. */
     void resume() {
         while (channel != null && channel.room() > 0 && !blocked.isEmpty()) {
             GroupAttachment next = blocked.iterator().next();
@@ -241,7 +241,7 @@ final class HostConnection {
             }
         }
         if (!isNeeded) {
-            close("it is a lone node, not a host of groups"); // a later attachment would miss its first news
+            close("it is a lone node, not a host of groups"); // a later attach would miss the first updates
         } else if (isOpen()) {
             client.log().resolved(toString());
         }
@@ -289,7 +289,7 @@ final class HostConnection {
         attached.clear();
         blocked.clear();
         for (GroupAttachment group : groups) {
-            // In a handshake, only a lone node compares clusters.
+            // In a handshake, only a standalone node compares clusters.
             boolean isOfOther = remedy == Remedy.NEW_CLIENT && !group.group().equals(DEFAULT);
             group.ended(isOfOther ? Remedy.NO_GROUP : remedy, reason);
         }

@@ -7,9 +7,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Tasks of one client that may block. They run one at a time, in their order. */
+/** A serial executor for one client's tasks, which may block. A turn runs all tasks that are queued at its start. */
 final class Lane {
-    /** For each such time that its average task has taken, a lane takes one turn on a thread of its own. */
+    /** A lane whose tasks took n times this long on average runs its next n turns on a separate thread. */
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private static final long MAX_SLOW_TURNS = 100;
@@ -25,7 +25,7 @@ final class Lane {
 
     private volatile @Nullable Thread running;
 
-    /** {@code scheduler} has {@link #takeTurn} called once, by a {@link SharedLoop} or an {@link OwnThread}. */
+    /** {@code scheduler} must arrange one call of {@link #takeTurn}, on a {@link SharedLoop} or {@link OwnThread}. */
     Lane(Consumer<Lane> scheduler, TransportLog log) {
         this.scheduler = scheduler;
         this.log = log;

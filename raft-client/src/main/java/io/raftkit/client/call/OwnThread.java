@@ -10,7 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A thread that runs the callbacks of one client, and of no other, until that client is closed. */
 final class OwnThread {
-    /** So many open clients of a process get a thread by default. More would cost a wake-up for almost each answer. */
+    /**
+     * Limits how many clients get a dedicated thread by default. With more, almost every answer would wake a thread.
+     */
     private static final Semaphore BY_DEFAULT = new Semaphore(8);
 
     private final String name;

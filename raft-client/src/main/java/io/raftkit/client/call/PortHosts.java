@@ -47,7 +47,7 @@ public final class PortHosts implements HostsOfClient.WithBackups {
                 census -> Survey.of(census.answers().values(), census.failures()));
     }
 
-    /** A host before 0.4.0 sends its report, which begins with a zero. */
+    /** Decodes the answer. A host before 0.4.0 sends a binary report instead of facts; its first byte is zero. */
     private static HostFacts facts(Bytes answer) {
         return answer.isEmpty() || answer.at(0) == 0
                 ? EarlierHosts.facts(HostReports.decode(answer))

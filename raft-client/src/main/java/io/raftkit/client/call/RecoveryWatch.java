@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Decides whether a client's cluster has ended: a member now belongs to another cluster, and none of the others
- * answers. The lost servers of a recovery never answer again, so the client cannot wait for all of them.
+ * Decides whether a client's cluster was replaced in a disaster recovery: a member now belongs to another cluster, and
+ * none of the others answers. The lost servers of a recovery never answer again, so the client cannot wait for all of
+ * them.
  */
 final class RecoveryWatch {
     private static final int SHORTEST_CHECKS = 20;
@@ -17,7 +18,7 @@ final class RecoveryWatch {
     private final ServerList list;
     private final long limit;
 
-    /** Servers that belonged to another cluster while the client's own had a leader. They prove nothing. */
+    /** Servers that were in another cluster while the client's cluster had a leader. They are no sign of a recovery. */
     private final Set<GroupAttachment> strangers = new HashSet<>();
 
     private int checks;
@@ -41,7 +42,7 @@ final class RecoveryWatch {
                         .allMatch(each -> !each.isConnecting() && (isForeign(each) || each.needs(Remedy.NO_GROUP)));
     }
 
-    /** Whether the signs have lasted so long that the other members are not merely restarting. Once per check. */
+    /** Whether the signs of a recovery have lasted too long to be explained by restarts. Called once per check. */
     boolean check() {
         strangers.removeIf(each -> each.isUsable() || !list.all().contains(each));
         boolean isSuspected = list.all().stream().anyMatch(GroupAttachment::isUsable)

@@ -32,7 +32,7 @@ public final class RemoteBackup implements BackupReceiver.Pieces {
     private boolean isBegun;
     private volatile boolean isServed;
 
-    /** While it is registered, the group stays attached, however slowly the backup is read. */
+    /** Registering this action keeps the group attached, however slowly the backup is read. */
     @SuppressWarnings("UnnecessaryLambda") // it is removed by identity
     private final Runnable onClose = () -> isServed = false;
 
@@ -45,7 +45,7 @@ public final class RemoteBackup implements BackupReceiver.Pieces {
         return open(calls, () -> openAtFirst(calls, List.of(server)));
     }
 
-    /** Binds a client that has not used the group's name yet to this cluster, and asks only the hosts of that. */
+    /** Opens a backup of exactly this cluster, from its own hosts. The client must not have used the group name yet. */
     static CompletableFuture<SnapshotStream> openOf(Connections client, SurveyedGroup group) {
         Calls calls = client.calls(group.name().value());
         Runnable prepare = () -> {

@@ -14,21 +14,24 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the calls that any server can take to the present one, and decides when another becomes that. It moves only to
- * a server that has accepted a connection, so one that is silent or refuses the token holds up no call. Used on the
+ * Sends calls without a fixed target to the current server, and decides when to fail over. The router switches only to
+ * a server that has accepted a connection, so an unresponsive server or a rejected token delays no call. Used on the
  * event loop.
  */
 public final class Router {
-    /** Short times are counted in checks, so that a pause of this process does not look like a silent server. */
+    /**
+     * The period of the router's checks. Short timeouts are counted in checks rather than in clock time, so that a
+     * pause of this process does not look like an unresponsive server.
+     */
     public static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
     /** While calls wait for a connection, all servers are dialled this often. */
     private static final int CHECKS_PER_DIAL = 5;
 
-    /** For how many checks a server that has failed a call is not followed as the leader. */
+    /** For how many checks the router avoids a server that has failed a call, even if that server is the leader. */
     private static final int SHUNNED_AFTER_FAILURE = 10;
 
-    /** The same for a server that has left calls waiting, which takes longer to notice again. */
+    /** For how many checks the router avoids a stalled server. Longer, because another stall is slow to detect. */
     private static final int SHUNNED_AFTER_STALL = 100;
 
     private static final Duration LEADER_REDIAL = Duration.ofSeconds(1);
@@ -39,19 +42,21 @@ public final class Router {
     private final RecoveryWatch recovery;
     private final CallQueue queue = new CallQueue();
 
-    /** The check until which a server is not followed as the leader. */
+    /** For each avoided server, the check at which the router may return to it. */
     private final Map<GroupAttachment, Long> shunned = new HashMap<>();
 
-    /** Read on any thread. */
+    /** The server that currently gets the calls. Read on any thread. */
     private volatile GroupAttachment present;
 
-    /** Whether the present server has failed, and is used only until another one is usable. */
+    /** Whether the current server has failed, and is used only until another one is usable. */
     private boolean isLeaving;
 
-    /** Whether the present server has said who leads, or confirmed it by an answer, since it became the present one. */
+    /** Whether the current server has reported the leader, or answered a call, since the router switched to it. */
     private boolean isLeaderFresh;
 
-    /** Set later than that of {@link Servers}, so that the last requests, such as a session's end, are still sent. */
+    /**
+     * Set after {@link Servers} is marked closed, so that final requests, such as closing a session, are still sent.
+     */
     private volatile boolean isClosed;
 
     /** Whether the calls have last failed because no host has the group. Read on any thread. */
@@ -60,7 +65,7 @@ public final class Router {
     /** Whether a call has come since {@link #releaseIfUnused}. */
     private boolean wasUsed;
 
-    /** Whether the checks of the group {@code default} pause until a call comes, or a server has news. */
+    /** Whether the checks of the group {@code default} are paused until the next call or server update. */
     private boolean isResting;
 
     private boolean isChecking;
@@ -147,7 +152,10 @@ public final class Router {
         }
     }
 
-    /** Queued commands would overtake those that the last server has got. Their sessions send them again in order. */
+    /**
+     * Fails queued session commands, which would overtake those sent to the previous server. The sessions resend all of
+     * them in order.
+     */
     private void returnToSessions() {
         queue.remove(call -> call.session() != Call.NO_SESSION)
                 .forEach(call ->
@@ -254,8 +262,9 @@ public final class Router {
     }
 
     /**
-     * While a listed lone node works, the client does not leave the listed ones: they may be the only ones it may use.
-     * With hosts, that would send the requests of all groups through the few that are listed.
+     * Switches to the leader. With standalone nodes, the client does not leave a working listed server for a discovered
+     * address, which it may not be allowed to use. With hosts it does, because otherwise the traffic of all groups
+     * would pass through the few listed hosts.
      */
     private void followLeader() {
         String leader = present.leader();
@@ -283,7 +292,7 @@ public final class Router {
         }
     }
 
-    /** Whether further checks would find nothing: the client is at the leader, and no server owes it anything. */
+    /** Whether checks can pause: the client is connected to the leader, and no reply is outstanding. */
     private boolean mayRest() {
         return isIdle()
                 && !isLeaving
@@ -302,7 +311,10 @@ public final class Router {
         }
     }
 
-    /** Watches need no checks at a host: it fails those that it cannot serve, and a silent connection is closed. */
+    /**
+     * Whether no call needs checks. Event watches do not count: a host fails the watches that it cannot serve, and an
+     * unresponsive connection is closed anyway.
+     */
     private boolean isIdle() {
         return queue.isEmpty() && shunned.isEmpty() && list.all().stream().noneMatch(GroupAttachment::isBusy);
     }
@@ -327,7 +339,7 @@ public final class Router {
         }
         checkLater();
         if (servers.client().isBehind()) {
-            return; // the servers only seem silent
+            return; // reading is paused, so silence says nothing about the servers
         }
         checks++;
         shunned.values().removeIf(until -> until <= checks);
@@ -344,7 +356,7 @@ public final class Router {
         followLeader();
         dispatch();
         if (!queue.isEmpty() && !present.isUsable() && checks % CHECKS_PER_DIAL == 0) {
-            list.addHosts(); // one that does not answer must not hold up the search
+            list.addHosts(); // an unresponsive server must not delay the search
             list.all().forEach(GroupAttachment::connect);
             failIfStranded();
         } else if (isLeaving && checks % CHECKS_PER_DIAL == 0) {

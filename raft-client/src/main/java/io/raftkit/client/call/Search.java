@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Draws the conclusion after all servers that a client knows have failed or refused to serve its group. */
+/** Chooses the error to report after all known servers have failed or refused to serve a group. */
 final class Search {
     /** With more hosts than this, a failure counts them instead of naming them. */
     private static final int MAX_NAMED = 10;

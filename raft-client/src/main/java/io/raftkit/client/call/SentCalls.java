@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The calls of one group that one server has got, and not answered. Used on the event loop. */
+/** The calls of one group that were sent to one server and are not answered yet. Used on the event loop. */
 final class SentCalls {
-    /** With linear probing, as in Netty's maps, each removal would scan all consecutive numbers after it. */
+    /** Not a Netty map: with linear probing, each removal would scan the whole run of consecutive keys after it. */
     private final Map<Long, Call> byNumber = new HashMap<>();
 
     private long bytes;
@@ -50,7 +50,10 @@ final class SentCalls {
         byNumber.values().forEach(call -> call.checksWaited++);
     }
 
-    /** Notes the {@link ExecutingQueries}. Without them, a query that holds up its second server counts as one. */
+    /**
+     * Marks the queries that the server reports as {@link ExecutingQueries}. Old servers report none, so a query that
+     * has already stalled on another server is assumed to be executing.
+     */
     void executes(String text) {
         for (Call call : byNumber.values()) {
             call.isExecuting = ExecutingQueries.areNamedIn(text)

@@ -10,8 +10,8 @@ import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
 /**
- * The addresses that a client knows: those that its user has listed, which it keeps for good, followed by those that it
- * has learned from the cluster. Thread-safe, but only {@link #expect} changes it outside the event loop.
+ * The addresses that a client knows: the listed (configured) ones, which are never dropped, followed by those learned
+ * from the cluster. Thread-safe, but only {@link #expect} changes it outside the event loop.
  */
 public final class ServerList {
     private final AddressBook addresses;
@@ -65,7 +65,7 @@ public final class ServerList {
         return all;
     }
 
-    /** The servers that are not known to have left the cluster; never none. */
+    /** The servers that are not known to have left the cluster; never empty. */
     public List<GroupAttachment> members() {
         return members;
     }
@@ -98,7 +98,7 @@ public final class ServerList {
     void learn(MemberPorts directory, Endpoint source, boolean isOnThisHost) {
         if (directory.configurationIndex() >= configurationIndex) {
             update(directory, addresses.unlisted(directory, source, isOnThisHost))
-                    .forEach(each -> each.close("it has left or moved"));
+                    .forEach(each -> each.close("it has left the cluster or changed its address"));
         }
     }
 

@@ -71,8 +71,8 @@ public final class Servers {
     }
 
     /**
-     * Whether the client has neither a timer nor traffic for this group while no answer is due. Only the group {@code
-     * default} may be served by lone nodes and by earlier releases, which the client has to watch itself.
+     * Whether the client has neither a timer nor traffic for this group while no answer is due. Only the group
+     * {@code default} may be served by standalone nodes and by earlier releases, which the client has to watch itself.
      */
     boolean isQuietWhenIdle() {
         return !group.equals(GroupId.DEFAULT.value());
@@ -94,7 +94,7 @@ public final class Servers {
         return router;
     }
 
-    /** The ids of all servers, the present one first. */
+    /** The ids of all servers, the current one first. */
     List<NodeId> ids() {
         return Stream.concat(Stream.of(router.present()), list.members().stream())
                 .map(each -> each.server().id())
@@ -192,7 +192,7 @@ public final class Servers {
         onClose.remove(action);
     }
 
-    /** Closes what belongs to a cluster that has ended: the group, or the client if it is used for nothing else. */
+    /** Handles a cluster that was replaced: closes the group, or the whole client if it uses no named groups. */
     void closeAfterRecovery() {
         if (isQuietWhenIdle() || client.isShared()) {
             String reason = "the cluster of the group " + group + " has ended, because the group was recovered,"

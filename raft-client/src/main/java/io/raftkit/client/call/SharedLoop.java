@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  * An event loop that clients share, and the threads that run their {@link Lane}s. The event loop runs no callbacks.
  *
  * <p>Normally one runner gives each ready lane a turn. It is woken once, after the event loop has read all its sockets.
- * A runner that stays in one turn from one check to the next is replaced by two, so that n lanes that block at once
- * delay the others by about 2 log n checks. A lane is on one thread at a time, which limits the threads.
+ * A runner that is stuck in the same turn at two consecutive checks is replaced by two new runners, so that n lanes
+ * that block at once delay the others by about 2 log n checks. A lane is on one thread at a time, which limits the
+ * threads.
  */
 final class SharedLoop {
     static final int CLOSE_SECONDS = 5;
@@ -84,7 +85,7 @@ final class SharedLoop {
                 pool.execute(lane::takeTurn);
                 return;
             } catch (OutOfMemoryError noThread) {
-                // It waits for a runner instead: a lane that loses its turn never gets another.
+                // Queue the lane for a runner instead: if this turn were dropped, the lane would never run again.
             }
         }
         if (enqueue(lane)) {
@@ -108,7 +109,7 @@ final class SharedLoop {
         addRunners(0);
     }
 
-    /** Starts this many runners if as many lanes wait, and at least one if there is none. */
+    /** Starts up to {@code wanted} runners, one per ready lane. Starts one anyway if lanes are ready and none runs. */
     private void addRunners(int wanted) {
         for (int left = wanted; ; left--) {
             Runner runner = new Runner();
@@ -162,7 +163,7 @@ final class SharedLoop {
         }
     }
 
-    /** The thread may outlive the application that starts it, so it does not take that one's class loader. */
+    /** The thread may outlive the application that starts it, so it must not retain the application's class loader. */
     private static Thread newLoopThread(Runnable work) {
         Thread thread = new DefaultThreadFactory(NAME, true).newThread(work);
         thread.setContextClassLoader(SharedLoop.class.getClassLoader());

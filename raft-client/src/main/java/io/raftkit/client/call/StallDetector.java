@@ -23,17 +23,23 @@ import org.jspecify.annotations.Nullable;
  * whole cluster may be slow. Servers of all releases report their status. Used on the event loop.
  */
 final class StallDetector {
-    /** In checks of the {@link Router}: 2.5 s. Also the time between rounds while only watches wait. */
+    /**
+     * The maximum {@link #patience}, in {@link Router} checks (2.5 s). Also the time between probe rounds while only
+     * event watches are pending.
+     */
     static final int LONGEST_PATIENCE = 25;
 
     private static final int SHORTEST_PATIENCE = 4;
 
-    /** An idle session may have used half of its timeout when it sends a request, and an election needs time too. */
+    /**
+     * The patience is at most the session timeout divided by this. An idle session may have used half of its timeout
+     * before it sends a request, and an election needs time too.
+     */
     private static final int PATIENCES_PER_SESSION = 6;
 
     private static final int PATIENCES_PER_REQUEST = 4;
 
-    /** By default, five seconds while calls wait. */
+    /** A lagging server is tolerated if it would catch up within this many probe rounds: about 5 s by default. */
     private static final int ROUNDS_TO_CATCH_UP = 4;
 
     /** A server that should be left, and one that can take its calls. */
@@ -44,7 +50,7 @@ final class StallDetector {
     private final Runnable onLeader;
     private final AtomicInteger patience = new AtomicInteger(LONGEST_PATIENCE);
 
-    /** The reports of the present round. Each round has a new map, so that late reports do not enter it. */
+    /** The reports of the current round. Each round has a new map, so that late reports do not enter it. */
     private Map<GroupAttachment, NodeStatus> reports = new HashMap<>();
 
     private Map<GroupAttachment, NodeStatus> earlier = Map.of();
@@ -60,12 +66,12 @@ final class StallDetector {
         shorten(servers.options().requestTimeout().dividedBy(PATIENCES_PER_REQUEST));
     }
 
-    /** The checks after which a server that owes a reply counts as silent. */
+    /** The number of checks after which a server with an outstanding reply counts as unresponsive. */
     int patience() {
         return patience.get();
     }
 
-    /** A session with this timeout depends on the client. From any thread. */
+    /** Shortens the patience so that a session with this timeout survives a failover. Thread-safe. */
     void sessionOpens(Duration timeout) {
         shorten(timeout.dividedBy(PATIENCES_PER_SESSION));
     }
@@ -96,12 +102,12 @@ final class StallDetector {
         return stalls;
     }
 
-    /** Whether no round is being evaluated, and none has had to wait for its time. */
+    /** Whether the last probe round is fully evaluated, and no further round is being held back. */
     boolean isAtRest() {
         return checksSinceRound > LONGEST_PATIENCE;
     }
 
-    /** The checks pause, so the reports would be out of date at the next one. */
+    /** Discards the reports before the checks pause, because they would be stale when checks resume. */
     void forget() {
         reports = new HashMap<>();
         earlier = Map.of();
@@ -118,7 +124,7 @@ final class StallDetector {
                 || list.all().stream().anyMatch(each -> each.hasWaiting(half, false) || each.isSilentFor(half))) {
             return true;
         }
-        // A caller with a short timeout of its own never leaves a call waiting for long.
+        // Abandoned calls count too: a caller with a short timeout gives up before its call looks stalled.
         return checksSinceRound >= LONGEST_PATIENCE
                 && (checksWithoutLeader >= half || list.all().stream().anyMatch(GroupAttachment::takeGivenUp));
     }
@@ -164,7 +170,7 @@ final class StallDetector {
         // The report may be older than the server's last word about the leader.
         if ((!hasLeader(own) && server.leader().isEmpty())
                 || (own.term() < theirs.term() && isUnchanged(server, own))) {
-            return "it has lost the leader";
+            return "it has lost contact with the leader";
         }
         NodeStatus ownBefore = earlier.get(server);
         return ownBefore == null || theirsBefore == null
@@ -173,8 +179,8 @@ final class StallDetector {
     }
 
     /**
-     * Why a server will not soon have applied what another had in the earlier round; empty if it will. After a restart,
-     * a server applies its log again, which may take longer than any call waits.
+     * Describes the lag of a server that will not soon reach the index that another server had applied in the previous
+     * round; otherwise empty. A restarted server replays its log, which may take longer than any call waits.
      */
     static String lag(long appliedBefore, long applied, long theirsBefore) {
         long missing = theirsBefore - applied;
@@ -216,7 +222,7 @@ final class StallDetector {
             probes.remove(server);
             server.executes(reply.text());
             NodeStatus status = ServerReports.decode(reply.body()).status();
-            // A first report may have waited for the connection, and is fresh all the same.
+            // A probe that had to wait for its connection, and was only sent in this round, counts for this round.
             (checksWaited <= checksSinceRound ? reports : round).put(server, status);
             if (server.isUsable() && hasLeader(status)) {
                 onLeader.run();

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The groups of a client, by name. The application's handles, pending calls and attachments keep a group in memory;
  * this table does not. It detaches idle groups, which also frees their memory at the hosts. Only the cluster and the
- * highest index of a group remain, so that a later handle still reads its client's writes. Thread-safe.
+ * highest index of a group remain, so that read-your-writes still holds for a later handle. Thread-safe.
  */
 public final class UsedGroups {
     private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(10);
