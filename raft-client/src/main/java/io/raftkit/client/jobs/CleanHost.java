@@ -3,7 +3,7 @@ package io.raftkit.client.jobs;
 import io.raftkit.model.NodeId;
 import java.util.List;
 
-/** The hosts have only replicas that the leaders of their groups count as members. */
+/** Goal: these hosts keep only replicas that their group's leader still counts as members. */
 public record CleanHost(List<NodeId> hosts) implements Goal {
     public CleanHost {
         hosts = hosts.stream().distinct().toList();

@@ -21,10 +21,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The groups exist with this number of voters, and serve.
+ * Goal: the groups exist with this number of voters, and serve requests.
  *
- * <p>A group that is half created keeps the members that its replicas wait for. The others are placed in the given
- * order, and each counts only those before it. So a repeated run also agrees with creations that are still under way.
+ * <p>A partly created group keeps the initial members of its existing replicas. Other groups are placed in list order,
+ * and each placement ignores the groups later in the list. A repeated run therefore chooses the same hosts as creations
+ * that are still in progress.
  */
 public record CreateGroups(List<GroupId> names, int replicas) implements Goal {
     private static final int MAX_GROUPS = 100_000;
@@ -53,7 +54,7 @@ public record CreateGroups(List<GroupId> names, int replicas) implements Goal {
         return count;
     }
 
-    /** Creations copy no data, and those that reach a host together share its syncs. */
+    /** Higher than the default, because creating a group copies no data and concurrent creations share disk syncs. */
     @Override
     public int concurrency() {
         return 32;
@@ -137,7 +138,7 @@ public record CreateGroups(List<GroupId> names, int replicas) implements Goal {
         }
     }
 
-    /** The rest of this job for a group whose replicas are created, on hosts of any release. */
+    /** A goal that only waits until an already created group serves requests. Works with hosts of any release. */
     public static Goal serving(GroupId name) {
         return new Goal() {
             @Override
@@ -182,11 +183,11 @@ public record CreateGroups(List<GroupId> names, int replicas) implements Goal {
                 .map(Map.Entry::getKey)
                 .toList();
         if (refusing.isEmpty()) {
-            plan.await(group.name(), "it begins when its hosts reach each other");
+            plan.await(group.name(), "it starts when its hosts can reach each other");
         } else {
             plan.block(
                     group.name(),
-                    "it cannot begin, because neverBootstrap is set on " + Plan.names(refusing)
+                    "it cannot bootstrap, because neverBootstrap is set on " + Plan.names(refusing)
                             + ": restart each once without that setting, or run 'raftkit group remove'");
         }
     }
@@ -213,7 +214,7 @@ public record CreateGroups(List<GroupId> names, int replicas) implements Goal {
                         lacking.stream().map(id -> hosts.run(id, step)).toArray(CompletableFuture<?>[]::new)));
     }
 
-    /** The voters, or before the group has begun, the members that a replica waits for. */
+    /** The group's voters, or its initial members if the group has not bootstrapped yet. */
     private static List<Endpoint> members(SurveyedGroup group) {
         Configuration configuration = group.configuration();
         if (configuration.members().isEmpty()) {

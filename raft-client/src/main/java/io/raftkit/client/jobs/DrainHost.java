@@ -6,7 +6,7 @@ import io.raftkit.model.NodeId;
 import java.util.List;
 
 /**
- * The host is marked as drained, is a member of no group, and has no replica.
+ * Goal: the host is marked as drained, is a member of no group, and has no replica.
  *
  * @param targets empty for all other hosts
  */
@@ -42,7 +42,7 @@ public record DrainHost(NodeId host, List<NodeId> targets) implements Goal {
         return plan;
     }
 
-    /** The host takes replicas and leaders again. */
+    /** The reverse goal: the host accepts replicas and leadership again. */
     public static Goal undo(NodeId host) {
         return (survey, failed) -> marking(survey, host, false);
     }

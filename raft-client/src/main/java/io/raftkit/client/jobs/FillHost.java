@@ -13,8 +13,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The host has its share: no host with at least two more groups can give it one without crowding a zone. It also takes
- * a replica of each group that has its majority in another zone, if that spreads the group.
+ * Goal: the host has its fair share of replicas. Replicas move here from hosts with at least two more groups, unless
+ * that would concentrate a group in one zone. The host also takes a replica of each group whose majority is in one
+ * other zone, if that spreads the group better.
  */
 public record FillHost(NodeId host) implements Goal {
     @Override
@@ -48,7 +49,7 @@ public record FillHost(NodeId host) implements Goal {
         return plan;
     }
 
-    /** An interrupted run may have left the replica of a source. */
+    /** Completes a move to this host: deletes the source replica that an interrupted run may have left behind. */
     private void finish(Relocation group, Survey survey) {
         if (group.requireReady()) {
             group.requireReplica(host);
@@ -69,7 +70,7 @@ public record FillHost(NodeId host) implements Goal {
                 return;
             }
             Relocation group = offer.group;
-            boolean helps = offer.mendsZones || planner.load(offer.source) > planner.load(host) + 1;
+            boolean helps = offer.improvesZones || planner.load(offer.source) > planner.load(host) + 1;
             if (!helps || !taken.add(group.name())) {
                 continue;
             }
@@ -88,7 +89,7 @@ public record FillHost(NodeId host) implements Goal {
 
     /** A replica that could move to the host. */
     private static final class Offer {
-        static final Comparator<Offer> RANK = Comparator.comparing((Offer offer) -> !offer.mendsZones)
+        static final Comparator<Offer> RANK = Comparator.comparing((Offer offer) -> !offer.improvesZones)
                 .thenComparing(offer -> !offer.isBegun)
                 .thenComparingInt(offer -> offer.failures);
         static final Comparator<Offer> ORDER = RANK.thenComparing(offer -> offer.group.name());
@@ -96,7 +97,7 @@ public record FillHost(NodeId host) implements Goal {
         final Relocation group;
         final NodeId source;
         final boolean keepsZones;
-        final boolean mendsZones;
+        final boolean improvesZones;
         final int failures;
         final boolean isBegun;
 
@@ -106,7 +107,7 @@ public record FillHost(NodeId host) implements Goal {
             this.group = group;
             this.source = source;
             this.keepsZones = relief >= 0;
-            this.mendsZones = relief > 0
+            this.improvesZones = relief > 0
                     && planner.isInMajorityZone(source, group.voters())
                     && !HostPreconditions.answering(survey, target).zone().isEmpty();
             this.failures = planner.failures(target, group.name());

@@ -5,25 +5,25 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
-/** The state in which a job leaves a deployment. */
+/** The desired state of a deployment, which a job works to reach. */
 public interface Goal {
     /**
-     * The work that is left. Changes nothing; an exception ends the job.
+     * Plans the remaining work. Changes nothing; an exception ends the job.
      *
-     * @param survey has no gaps apart from the {@link #lost} hosts, if the goal {@link #needsAllHosts}
+     * @param survey covers all hosts except the {@link #lost} ones, if the goal {@link #needsAllHosts}
      * @param failed the tasks that have failed in this run, for {@link Planner#avoid}
      */
     Plan plan(Survey survey, List<Task> failed);
 
-    /** Throws an {@code InvalidRequestException} if the request does not fit the first survey. */
+    /** Validates the request against the first survey. Throws {@code InvalidRequestException} if it is invalid. */
     default void check(Survey survey) {}
 
-    /** If false, the survey may have gaps, and hosts of releases that know no steps. */
+    /** Whether all hosts must answer and support job steps. If false, hosts may be down or older than 0.4.0. */
     default boolean needsAllHosts() {
         return true;
     }
 
-    /** How long the job waits without tasks, while none of its waits ends. */
+    /** How long a job that has no tasks left waits for a pending condition, such as an election, to resolve. */
     default Duration maxWait() {
         return Duration.ofMinutes(1);
     }

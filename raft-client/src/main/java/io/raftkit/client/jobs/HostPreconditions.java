@@ -25,7 +25,7 @@ public final class HostPreconditions {
         return survey.hosts().containsKey(host) || survey.silent().containsKey(host);
     }
 
-    /** A line for each lost host that is unknown. That is no error, so that a finished job can be repeated. */
+    /** A warning for each lost host that nobody knows. Not an error, so that a finished job can be repeated. */
     static List<String> unknown(Survey survey, Set<NodeId> lost) {
         return lost.stream()
                 .filter(host -> !isKnown(survey, host))
@@ -33,7 +33,10 @@ public final class HostPreconditions {
                 .toList();
     }
 
-    /** The gaps of a survey, after the mistyped ids that may explain them; empty if it has no gaps. */
+    /**
+     * Lists the hosts that unexpectedly did not answer, preceded by any unknown ids in {@code lost}, which may be typos
+     * for those hosts. Empty if all expected hosts answered.
+     */
     static String gaps(Survey survey, Set<NodeId> lost) {
         List<String> gaps = survey.gaps(lost);
         return gaps.isEmpty()

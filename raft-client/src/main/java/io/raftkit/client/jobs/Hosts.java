@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** The hosts of a deployment, as a job reaches them: at their client ports, over HTTP, or in a simulation. */
 public interface Hosts {
-    /** Fails if no host answers. */
+    /** Collects the state of all hosts. Fails if no host answers. */
     CompletableFuture<Survey> survey();
 
     /** Runs a step on a host of the last survey. */

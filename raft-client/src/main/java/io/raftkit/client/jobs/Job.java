@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A goal for some hosts. It stores nothing, so a repeated run continues an interrupted one.
+ * Brings a set of hosts to a goal. A job stores nothing, so a repeated run continues an interrupted one.
  *
  * @param absent hosts that need not answer, besides those that the goal calls lost
  */
@@ -19,7 +19,7 @@ public record Job(Hosts hosts, Goal goal, Set<NodeId> absent) {
         this(hosts, goal, Set.of());
     }
 
-    /** What {@link #run} would begin with. Changes nothing. */
+    /** The plan for the first round of {@link #run}. Changes nothing. */
     public CompletableFuture<Plan> plan() {
         return hosts.survey().thenApply(survey -> {
             requireSteps(survey);
@@ -31,8 +31,8 @@ public record Job(Hosts hosts, Goal goal, Set<NodeId> absent) {
     }
 
     /**
-     * Completes when a survey shows the goal, with the warnings of all plans. If the future is cancelled, no further
-     * task begins. Fails with {@code OutcomeUnknownException} if work is left.
+     * Runs until a survey shows that the goal is reached, and returns the warnings of all plans. If the future is
+     * cancelled, no further task starts. Fails with {@code OutcomeUnknownException} if work is left.
      *
      * @param progress gets lines for the operator, one call at a time
      */

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Replicas that have asked to join their groups vote, or are spares. The hosts may be of any release.
+ * Goal: the replicas that have asked to join their groups are voters or spares. The hosts may be of any release.
  *
  * @param joining the hosts of these replicas, for each group
  * @param withoutVote the groups in which they only need to serve
@@ -28,7 +28,7 @@ public record JoinGroups(Map<GroupId, List<NodeId>> joining, Set<GroupId> withou
         return false;
     }
 
-    /** A large state takes long. */
+    /** Longer than the default, because copying a large state takes time. */
     @Override
     public Duration maxWait() {
         return Duration.ofHours(1);
@@ -65,7 +65,7 @@ public record JoinGroups(Map<GroupId, List<NodeId>> joining, Set<GroupId> withou
         } else if (!replica.problem().isEmpty()) {
             plan.await(group.name(), replica.problem());
         } else if (!withoutVote.contains(group.name()) && !group.hasSpareOn(host)) {
-            if (member != null && member.suffrage() == Suffrage.OBSERVER) { // it would never get a vote by waiting
+            if (member != null && member.suffrage() == Suffrage.OBSERVER) { // never promoted automatically
                 Step add = new Step.Add(group.name(), group.cluster(), member.endpoint());
                 plan.add(Task.of(
                         group.name(), "give " + host + " a vote", group.hosts().get(0), add));
@@ -75,7 +75,10 @@ public record JoinGroups(Map<GroupId, List<NodeId>> joining, Set<GroupId> withou
         }
     }
 
-    /** The role matters: a voter may have lost its data, and hosts before 0.4.0 report all members as voters. */
+    /**
+     * Whether the replica really votes. The configuration alone does not show this: a voter may have lost its data, and
+     * hosts before 0.4.0 report all members as voters.
+     */
     private static boolean votes(ReplicaFacts replica, NodeId host, Configuration members) {
         return (replica.is(ServerRole.FOLLOWER) || replica.is(ServerRole.LEADER))
                 && members.isVoter(host)

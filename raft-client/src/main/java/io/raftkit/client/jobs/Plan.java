@@ -10,29 +10,29 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What a {@link Goal} finds missing in one survey. The goal is reached if there are only warnings. */
+/** The work left to reach a {@link Goal}, based on one survey. The goal is reached when only warnings remain. */
 public final class Plan {
     private final Map<String, Task> tasks = new LinkedHashMap<>();
     private final List<String> waits = new ArrayList<>();
     private final Map<String, Set<GroupId>> obstacles = new LinkedHashMap<>();
     private final Map<String, List<GroupId>> warnings = new LinkedHashMap<>();
 
-    /** Tasks of the same subject become one, and run in this order. Others run side by side. */
+    /** Adds a task. Tasks for the same group or host run in the order added; other tasks run concurrently. */
     public void add(Task task) {
         tasks.merge(task.subject(), task, Task::then);
     }
 
-    /** A condition that should end by itself, such as an election. */
+    /** Makes the job wait for a condition that should resolve by itself, such as an election. */
     public void await(GroupId group, String condition) {
         waits.add(Task.subject(group) + ": " + condition);
     }
 
-    /** A condition that the operator must mend. The job does all other work, and then fails. */
+    /** Records a problem that the operator must fix. The job does all other work, and then fails. */
     public void block(GroupId group, String reason) {
         obstacles.computeIfAbsent(reason, key -> new LinkedHashSet<>()).add(group);
     }
 
-    /** A flaw of the result that does not fail the job. */
+    /** Records a weakness of the result that does not fail the job. */
     public void warn(GroupId group, String flaw) {
         warnings.computeIfAbsent(flaw, key -> new ArrayList<>()).add(group);
     }

@@ -21,7 +21,7 @@ import java.util.TreeSet;
 
 /**
  * Chooses the hosts of new replicas, for all jobs. It is pure: the same survey and the same calls give the same hosts.
- * One object makes one plan, and counts its own choices.
+ * Use one instance per plan: each choice adds to the load that later choices see.
  *
  * <p>A candidate has answered, is not drained, and has room. Among the candidates, these rules decide in turn:
  *
@@ -39,7 +39,7 @@ public final class Planner {
     private final Survey survey;
     private final Set<NodeId> targets;
 
-    // Only for look-up: no result depends on their order.
+    // Hash maps are safe here: they are only used for lookups, so no result depends on iteration order.
     private final Map<NodeId, Integer> loads = new HashMap<>();
     private final Map<NodeId, Integer> arrivals = new HashMap<>();
     private final Map<List<NodeId>, Integer> common = new HashMap<>();
@@ -73,7 +73,7 @@ public final class Planner {
         }
     }
 
-    /** The members of a half-created group cannot change, so other groups must not take their room. */
+    /** Reserves capacity for the missing replicas of a partly created group, whose members cannot be changed. */
     private void reserveRoom(SurveyedGroup group) {
         group.replicas().values().stream()
                 .flatMap(replica -> replica.firstMembers().stream())
@@ -83,7 +83,7 @@ public final class Planner {
                 .forEach(host -> arrivals.merge(host, 1, Integer::sum));
     }
 
-    /** Chooses only among these hosts, unless there are none. */
+    /** Restricts the candidates to these hosts. An empty collection means no restriction. */
     public Planner onlyTo(Collection<NodeId> hosts) {
         if (!hosts.isEmpty()) {
             targets.retainAll(hosts);
@@ -91,7 +91,7 @@ public final class Planner {
         return this;
     }
 
-    /** Prefers other hosts to the targets of these tasks. */
+    /** Lowers the priority of each host on which placing the same group has already failed. */
     public Planner avoid(List<Task> failed) {
         for (Task task : failed) {
             if (task.target() != null) {
@@ -102,7 +102,7 @@ public final class Planner {
         return this;
     }
 
-    /** Counts a group that these hosts have already. */
+    /** Adds an existing group with these members to the hosts' loads. */
     public void count(Collection<NodeId> members) {
         List<NodeId> counted = new ArrayList<>();
         for (NodeId member : members) {
@@ -119,12 +119,12 @@ public final class Planner {
         }
     }
 
-    /** Counts a member that leaves a group. */
+    /** Subtracts a member that leaves a group from its host's load. */
     void leave(NodeId host, Collection<NodeId> staying) {
         count(host, staying, -1);
     }
 
-    /** The further hosts that bring a group to this number of replicas; fewer if there are too few candidates. */
+    /** Chooses additional hosts to bring a group to this number of replicas; fewer if candidates run out. */
     public List<Endpoint> complete(GroupId group, Collection<NodeId> present, int replicas) {
         List<NodeId> members = new ArrayList<>(present);
         List<Endpoint> further = new ArrayList<>();
@@ -137,7 +137,7 @@ public final class Planner {
         return further;
     }
 
-    /** One more host beside the members that stay; empty if there is no candidate. */
+    /** Chooses the host of one new replica, given the members that stay; empty if there is no candidate. */
     public Optional<Endpoint> choose(GroupId group, Collection<NodeId> staying, Collection<NodeId> excluded) {
         Optional<NodeId> best = targets.stream()
                 .filter(host -> !staying.contains(host) && !excluded.contains(host) && takes(host, group))
@@ -162,7 +162,8 @@ public final class Planner {
                 .ifPresent(zone -> plan.warn(
                         group,
                         "a majority is in zone " + zone
-                                + ", and fails with it: 'raftkit host fill' a host in a further zone"));
+                                + ", so the group fails if that zone does: run 'raftkit host fill' for "
+                                + "a host in another zone"));
     }
 
     boolean isInMajorityZone(NodeId host, Collection<NodeId> voters) {

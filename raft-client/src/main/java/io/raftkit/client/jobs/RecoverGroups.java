@@ -17,11 +17,12 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Each group that has no majority without the lost hosts begins a new cluster from its best survivor, and gets its
- * former number of voters. That number is in the new cluster's id, where a repeated job finds it.
+ * Goal: each group that has no majority without the lost hosts starts a new cluster from its most up-to-date surviving
+ * replica, and grows back to its former number of voters. That number is encoded in the new cluster id, so a repeated
+ * job can find it.
  */
 public record RecoverGroups(Set<NodeId> lost) implements Goal {
-    /** §5.4.1. */
+    /** Orders replicas by how up to date their logs are (Raft paper, §5.4.1). */
     private static final Comparator<ReplicaFacts> BY_LAST_ENTRY = Comparator.comparingLong(ReplicaFacts::lastTerm)
             .thenComparingLong(replica -> status(replica).lastIndex());
 
@@ -97,15 +98,15 @@ public record RecoverGroups(Set<NodeId> lost) implements Goal {
             regrow(group, named, planner, plan);
         } else if (named.current().size() > 1) {
             named.blockAsAmbiguous(plan);
-        } else if (!named.stopped().isEmpty()) { // it may have more entries, or be in the middle of its recovery
+        } else if (!named.stopped().isEmpty()) { // a stopped replica may have more entries, or be mid-recovery
             named.awaitStart(plan);
         } else if (isMember(best)) {
             recover(group, best, gone, plan);
         } else {
             plan.block(
                     group.name(),
-                    "the best survivor is no member, and may be far behind: remove and restore the group,"
-                            + " or stop that host and use 'raftkit recover --group'");
+                    "the most up-to-date surviving replica is not a member, and may be far behind: "
+                            + "remove and restore the group, or stop that host and use 'raftkit recover --group'");
         }
     }
 

@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * No group is {@link UnderReplicatedGroups}. Begins no cluster, so it gives up no write, and hosts that were lost may answer.
+ * Goal: all {@link UnderReplicatedGroups} have their planned number of voters. Unlike a recovery, this job starts no
+ * new cluster, so it loses no writes and may run after lost hosts have returned.
  *
  * @param kept the groups that keep their present voters
  */

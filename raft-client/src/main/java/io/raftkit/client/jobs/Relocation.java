@@ -28,7 +28,7 @@ final class Relocation {
     private final Configuration configuration;
     private final Plan plan;
 
-    /** After the moves that are planned so far. */
+    /** The voters that the group will have after the moves planned so far. */
     private final Set<NodeId> voters;
 
     private Relocation(Survey survey, SurveyedGroup group, List<SurveyedGroup> ofSameName, Plan plan) {
@@ -53,7 +53,7 @@ final class Relocation {
         return group.isSupersededAmong(ofSameName);
     }
 
-    /** Whether at most one cluster of this name is not superseded. If not, the plan says so. */
+    /** Whether at most one cluster with this name is current (not superseded). If not, blocks the plan. */
     boolean requireNoRival() {
         if (SameNameClusters.currentOf(ofSameName).size() > 1) {
             SameNameClusters.blockAsAmbiguous(name(), plan);
@@ -82,7 +82,10 @@ final class Relocation {
         return voters.stream().filter(id -> !id.equals(host)).toList();
     }
 
-    /** If no replica knows a configuration: whether one waits for the host, or does not run and cannot tell. */
+    /**
+     * Whether the host is a member. If no replica knows a configuration, the host counts as a member if a replica lists
+     * it as an initial member, or if a replica is stopped and so cannot rule that out.
+     */
     boolean isMember(NodeId host) {
         if (!configuration.members().isEmpty()) {
             return configuration.concerns(host);
@@ -97,7 +100,7 @@ final class Relocation {
         return group.replicas().containsKey(host);
     }
 
-    /** Whether the host has the replica that the configuration names. */
+    /** Whether the host is a member and still has the replica incarnation that the configuration records. */
     boolean holdsMember(NodeId host) {
         ReplicaFacts replica = group.replicas().get(host);
         return replica != null
@@ -114,14 +117,14 @@ final class Relocation {
         return configuration.member(host).map(Member::suffrage).orElse(null) == Suffrage.LEARNER;
     }
 
-    /** Whether the members are certain, or the group waits to begin. If not, the plan says why. */
+    /** Whether the membership is settled, or the group awaits bootstrap. If neither, adds the reason to the plan. */
     boolean requireKnownMembers() {
         boolean isWaiting = configuration.members().isEmpty()
                 && group.replicas().values().stream().allMatch(replica -> replica.status() != null);
         return isWaiting || group.isSettled() || requireReady();
     }
 
-    /** Whether the members can be changed now. If not, the plan says why. */
+    /** Whether the membership can be changed now. If not, adds the reason to the plan. */
     boolean requireReady() {
         if (configuration.members().isEmpty()) {
             plan.block(
@@ -132,8 +135,8 @@ final class Relocation {
             plan.block(
                     name(),
                     "no majority of the voters answers with a replica: start their hosts, or if those"
-                            + " are lost for good, run 'raftkit group recover --lost HOST,..'."
-                            + " The rest of a deleted group needs 'raftkit group remove NAME --host HOST'");
+                            + " are lost for good, run 'raftkit group recover --lost HOST,..'. For leftover "
+                            + "replicas of a deleted group, run 'raftkit group remove NAME --host HOST'");
         } else if (!group.isSettled()) {
             plan.await(name(), group.leader().isEmpty() ? "it has no leader" : "its leader or members are changing");
         } else {
@@ -142,7 +145,7 @@ final class Relocation {
         return false;
     }
 
-    /** The move of an interrupted run goes on, and leaves its source's replica for this run to delete. */
+    /** Waits for moves that an interrupted run has started, because this run must delete their source replicas. */
     void awaitMoves() {
         if (group.replicas().values().stream().anyMatch(ReplicaFacts::isMoving)) {
             plan.await(name(), "an earlier move has not ended");
@@ -178,7 +181,7 @@ final class Relocation {
         }
         boolean isInPlace = source.equals(target.id());
         String action = isInPlace ? "rebuild on " + source : "move from " + source + " to " + target.id();
-        // Not at the source, which may be full, and stops being a member.
+        // Prefer a coordinator other than the source, whose disk may be full and which is about to leave the group.
         NodeId asked = Stream.concat(group.leader().stream(), voters.stream())
                 .filter(id -> !id.equals(source) && voters.contains(id) && runsOn(id))
                 .findFirst()
@@ -201,7 +204,10 @@ final class Relocation {
         return holdsMember(host) && !replica(host).cluster().equals(ClusterId.NONE);
     }
 
-    /** Whether the host has the replica of a former member. One that knows no cluster may be about to join. */
+    /**
+     * Whether the host still has a removed member's replica. A replica without a cluster id does not count, because it
+     * may be about to join.
+     */
     boolean isLeftOver(NodeId host) {
         return isOn(host) && !isMember(host) && !replica(host).cluster().equals(ClusterId.NONE);
     }

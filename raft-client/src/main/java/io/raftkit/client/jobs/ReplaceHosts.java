@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * No group has a member on the dead hosts. A dead host that is also a target runs again with an empty disk, and gets
- * its own replicas back.
+ * Goal: no group has a member on the dead hosts. A dead host that is also listed as a target has restarted with an
+ * empty disk, and gets its own replicas back.
  *
  * @param targets empty for all hosts
  */

@@ -22,13 +22,13 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
- * Each backup becomes a group: one host receives it, and the others are added. A group counts as restored only if the
- * id of its cluster names this backup.
+ * Goal: each backup becomes a group: one host receives it, and the others are added. A group counts as restored only if
+ * its cluster id was derived from this backup.
  *
  * @param members the hosts of every group; if there are none, {@code replicas} decides
- * @param replicas 0 for the voters in each backup, or as many other hosts if one of those takes no replica;
+ * @param replicas 0 for the voters in each backup, or as many other hosts if one of those is unreachable or drained;
  *     see {@link #intended} for a backup with one voter
- * @param isOnlyMissing whether other groups with the names of backups are left out, instead of failing the job
+ * @param isOnlyMissing whether to skip a backup whose name an unrelated group has, instead of failing the job
  * @param upload creates a group on a host from its backup; must not block
  */
 public record RestoreGroups(
@@ -39,7 +39,7 @@ public record RestoreGroups(
         Set<NodeId> lost,
         BiFunction<GroupId, NodeId, CompletableFuture<Void>> upload)
         implements Goal {
-    /** The only member in a file of {@code Backups.create}. */
+    /** The placeholder member in a backup that {@code Backups.create} has written. */
     private static final Endpoint IMPORT = new Endpoint(NodeId.of("import"), "import");
 
     private static final int VOTERS_OF_AN_IMPORT = 3;
@@ -50,7 +50,7 @@ public record RestoreGroups(
         }
     }
 
-    /** This goal, for which these hosts need not answer. */
+    /** A copy of this goal that proceeds even if the given hosts do not answer. */
     public RestoreGroups without(Set<NodeId> silent) {
         return new RestoreGroups(backups, members, replicas, isOnlyMissing, silent, upload);
     }
@@ -60,7 +60,7 @@ public record RestoreGroups(
         return absent(survey).stream().anyMatch(name -> givenHosts(name, survey).isEmpty());
     }
 
-    /** The backups whose names no host has. */
+    /** The groups that have a backup, but exist on no host. */
     public List<GroupId> absent(Survey survey) {
         Set<GroupId> existing = SameNameClusters.in(survey).keySet();
         return backups.keySet().stream()
@@ -68,7 +68,7 @@ public record RestoreGroups(
                 .toList();
     }
 
-    /** The backups whose names belong to groups that have not begun with them. */
+    /** The names that are already used by a group that was not restored from the corresponding backup. */
     public List<GroupId> taken(Survey survey) {
         return SameNameClusters.in(survey).values().stream()
                 .filter(named -> backups.containsKey(named.name()) && isTaken(named))
@@ -76,7 +76,7 @@ public record RestoreGroups(
                 .toList();
     }
 
-    /** A replica does not run while its backup is being written, so that case is left open. */
+    /** A single stopped replica does not make a name taken, because it may be a restore in progress. */
     private boolean isTaken(SameNameClusters named) {
         return named.current().isEmpty()
                 ? !named.all().isEmpty() && named.stopped().size() != 1
@@ -115,7 +115,7 @@ public record RestoreGroups(
         return new InvalidRequestException("nothing was changed, because " + reason);
     }
 
-    /** Counts the groups in the order of their names, so that each round chooses the hosts that the first one has. */
+    /** Places the groups in name order, so that every round chooses the same hosts as the first round. */
     @Override
     public Plan plan(Survey survey, List<Task> failed) {
         Plan plan = new Plan();
@@ -143,7 +143,7 @@ public record RestoreGroups(
 
     private void leaveOut(SameNameClusters named, Survey survey, Plan plan) {
         if (!isOnlyMissing) {
-            plan.block(named.name(), "exists, and has not begun with this backup: remove it");
+            plan.block(named.name(), "exists, and was not restored from this backup: remove it");
         } else if (named.current().isEmpty()) {
             plan.block(named.name(), "is empty or does not run: remove it, or start it");
         } else if (named.current().stream()
@@ -197,7 +197,7 @@ public record RestoreGroups(
         }
     }
 
-    /** Empty if the planner chooses. */
+    /** The group's hosts as given by the operator or the backup; empty if the planner must choose them. */
     public List<NodeId> givenHosts(GroupId name, Survey survey) {
         if (!members.isEmpty() || replicas > 0) {
             return members;
@@ -219,7 +219,10 @@ public record RestoreGroups(
         return Math.max(formerVoters(name).size(), (int) Math.min(intended(name), hosts));
     }
 
-    /** The number of voters in a backup, unless it has only one because it comes from an import or a recovery. */
+    /**
+     * The number of voters that the group should have: normally as many as in the backup. A backup of an import or an
+     * unfinished recovery has only one voter, and gets the default or the pre-recovery number instead.
+     */
     private int intended(GroupId name) {
         Configuration former = backup(name).metadata().configuration();
         if (former.endpoints().contains(IMPORT)) {

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * events run one at a time, on the threads that complete the futures of {@link Hosts}.
  */
 final class Runner {
-    /** For each subject, and for surveys in a row. */
+    /** The limit for attempts per group or host, and for consecutive failed surveys. */
     static final int MAX_ATTEMPTS = 5;
 
     /** If no task ends for this long, the job says what it waits for. */
@@ -54,7 +54,7 @@ final class Runner {
     private final Set<String> placed = new HashSet<>();
     private final Set<String> warnings = new LinkedHashSet<>();
 
-    /** For each subject, why its attempts have not helped. */
+    /** For each group or host, the reason of every attempt that failed or had no effect. */
     private final Map<String, List<String>> setbacks = new HashMap<>();
 
     private int done;
@@ -88,7 +88,10 @@ final class Runner {
         });
     }
 
-    /** A target that is too old ends its move by itself, unless it runs 0.4.0. Then a second report ends the job. */
+    /**
+     * Reports what the running tasks wait for. A target whose version is too old normally fails its move itself, but a
+     * 0.4.0 host does not. So the job fails if two consecutive reports show the same refusal.
+     */
     private void report(Survey survey, List<String> refusedBefore) {
         List<String> waits = running.stream()
                 .map(task -> task + problemOfTarget(task, survey))
@@ -128,7 +131,7 @@ final class Runner {
                 });
     }
 
-    /** A job does not end while a group to which it has given a replica has no majority. */
+    /** Keeps an otherwise finished job waiting while a group that received a replica has no majority. */
     private Plan judged(Survey survey, Plan plan) {
         if (plan.tasks().isEmpty() && plan.waits().isEmpty() && plan.obstacles().isEmpty()) {
             Map<String, Verdict> verdicts = survey.verdicts();
@@ -190,7 +193,7 @@ final class Runner {
         progress.accept(task + ": failed: " + reason(failure));
         failed.add(task);
         setbacks(task).add(reason(failure));
-        // A host may have died. Unlike a refusal, each further task for it would take a timeout.
+        // Replan after several failures other than refusals: a host may have died, and each task for it would time out.
         if (!(failure instanceof InvalidRequestException)
                 && ++failuresInRound >= job.goal().concurrency()) {
             queued.clear();
@@ -202,7 +205,7 @@ final class Runner {
         running.remove(task);
         startTasks();
         if (running.isEmpty()) {
-            int pauses = setbacks(task).size() % MAX_ATTEMPTS; // none after the last attempt
+            int pauses = setbacks(task).size() % MAX_ATTEMPTS; // no pause after the last attempt
             after(RETRY_PAUSE.multipliedBy(pauses), () -> survey(1));
         }
     }
@@ -265,7 +268,7 @@ final class Runner {
                 }));
     }
 
-    /** A queue instead of a lock, so that futures that are complete at once do not deepen the stack. */
+    /** Runs events one at a time. Uses a queue, not a lock, so that already completed futures cause no recursion. */
     private void inTurn(Runnable event) {
         events.add(event);
         if (pendingEvents.getAndIncrement() > 0) {

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The clusters with one name, and the work that follows both a recovery and a restore of one of them. */
+/** All clusters that share one group name. Also plans the cleanup and growth after a recovery or restore. */
 record SameNameClusters(GroupId name, List<SurveyedGroup> all, UnderReplicatedGroups unfinished) {
     static SortedMap<GroupId, SameNameClusters> in(Survey survey) {
         SortedMap<GroupId, SameNameClusters> byName = new TreeMap<>();
@@ -28,7 +28,7 @@ record SameNameClusters(GroupId name, List<SurveyedGroup> all, UnderReplicatedGr
         return byName;
     }
 
-    /** Those that have begun, and that no other supersedes. */
+    /** The clusters that have bootstrapped, and that no recovered or restored cluster has superseded. */
     List<SurveyedGroup> current() {
         return currentOf(all);
     }
@@ -48,7 +48,7 @@ record SameNameClusters(GroupId name, List<SurveyedGroup> all, UnderReplicatedGr
                 .toList();
     }
 
-    /** False if it is certain that the host has lost the replica that is this voter, or the host is silent. */
+    /** Whether the voter may still be able to vote. False if its host is unreachable or has lost the replica. */
     boolean mayVote(NodeId voter, Configuration configuration) {
         return all.stream()
                 .map(group -> group.replicas().get(voter))
@@ -78,7 +78,7 @@ record SameNameClusters(GroupId name, List<SurveyedGroup> all, UnderReplicatedGr
         checkPlacement(ids(group.configuration().voters(), further), wanted, planner, plan);
     }
 
-    /** Sets the replicas aside that the group supersedes, and adds voters. */
+    /** Sets aside the replicas of the clusters that this group supersedes, and adds voters. */
     void grow(SurveyedGroup group, List<Endpoint> further, int wanted, Plan plan) {
         NodeId leader = group.leader().orElse(null);
         if (current().size() > 1) {
@@ -109,14 +109,15 @@ record SameNameClusters(GroupId name, List<SurveyedGroup> all, UnderReplicatedGr
         if (all.stream().anyMatch(successor -> successor.supersedes(old) && hasNewerEntries(replica, successor))) {
             plan.warn(
                     old.name(),
-                    "the superseded replica on " + host + " has newer entries, whose writes the recovered or"
-                            + " restored group lacks. To read them, see 'If a lost host returns' in docs/operations/RECOVERY.md");
+                    "the superseded replica on " + host
+                            + " has newer entries, whose writes the recovered or restored group lacks. To read "
+                            + "them, see 'If a lost host returns' in docs/operations/RECOVERY.md");
         }
     }
 
     /**
-     * Whether that is certain. No host records the last common entry, but each configuration of the successor and the
-     * term of each of its leaders come after that entry.
+     * Whether the old replica certainly has entries that the successor lacks. No host records where the logs forked, so
+     * this compares with two upper bounds: the successor's configuration index and its leader's term.
      */
     private static boolean hasNewerEntries(ReplicaFacts old, SurveyedGroup successor) {
         NodeStatus own = old.status();

@@ -21,11 +21,11 @@ import java.util.stream.Stream;
 /**
  * All hosts of a deployment that could be found, and their groups.
  *
- * @param hosts those that have answered
- * @param silent the others that a host or a group names, each with the reason
+ * @param hosts the hosts that have answered
+ * @param silent the known hosts that have not answered, each with the reason
  */
 public record Survey(SortedMap<NodeId, HostFacts> hosts, SortedMap<NodeId, String> silent) {
-    /** Each host that the answers name, and that has not answered itself, is silent. */
+    /** Combines the answers. A host that an answer mentions, but that has not answered itself, counts as silent. */
     public static Survey of(Collection<HostFacts> answers, Map<NodeId, String> failures) {
         SortedMap<NodeId, HostFacts> hosts = new TreeMap<>();
         SortedMap<NodeId, String> silent = new TreeMap<>(failures);
@@ -34,7 +34,7 @@ public record Survey(SortedMap<NodeId, HostFacts> hosts, SortedMap<NodeId, Strin
             Stream.concat(
                             host.context().others().stream(),
                             host.replicas().stream().flatMap(replica -> replica.members().stream()))
-                    .forEach(id -> silent.putIfAbsent(id, "no host knows its address for clients"));
+                    .forEach(id -> silent.putIfAbsent(id, "no host knows its client port"));
         }
         silent.keySet().removeAll(hosts.keySet());
         return new Survey(hosts, silent);
@@ -48,7 +48,10 @@ public record Survey(SortedMap<NodeId, HostFacts> hosts, SortedMap<NodeId, Strin
                 .toList();
     }
 
-    /** Sorted by name. A replica without a cluster counts for the only one of its name, or the only one to name it. */
+    /**
+     * The groups, sorted by name. A replica without a cluster id is assigned to the only cluster with its group name,
+     * or else to the only such cluster that has its host as a member.
+     */
     public List<SurveyedGroup> groups() {
         SortedMap<GroupId, Map<ClusterId, SortedMap<NodeId, ReplicaFacts>>> byName = new TreeMap<>();
         hosts.forEach((id, host) -> host.replicas()
@@ -81,7 +84,7 @@ public record Survey(SortedMap<NodeId, HostFacts> hosts, SortedMap<NodeId, Strin
         return owners.size() == 1;
     }
 
-    /** The verdict of each group that no other has superseded, by names such as {@code group orders}. */
+    /** The health verdict of each group that is not superseded, keyed by a label such as {@code group orders}. */
     public Map<String, Verdict> verdicts() {
         Map<String, Verdict> all = new TreeMap<>();
         for (List<SurveyedGroup> named : groups().stream()
@@ -104,7 +107,7 @@ public record Survey(SortedMap<NodeId, HostFacts> hosts, SortedMap<NodeId, Strin
         return facts == null ? "" : facts.zone();
     }
 
-    /** Why groups may be missing, apart from those that are only on the hosts that are known to be lost. */
+    /** One message for each host that has not answered and is not declared lost. Such hosts may hold unseen groups. */
     public List<String> gaps(Set<NodeId> lost) {
         return silent.entrySet().stream()
                 .filter(host -> !lost.contains(host.getKey()))

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 /**
  * One cluster in a {@link Survey}. Several can have the same name.
  *
- * @param replicas those of the hosts that have answered, members or not
+ * @param replicas the replicas on the hosts that have answered, including replicas of non-members
  */
 public record SurveyedGroup(GroupId name, ClusterId cluster, SortedMap<NodeId, ReplicaFacts> replicas) {
     /** The replica that leads in the highest term. It may have been deposed. */
@@ -35,7 +35,7 @@ public record SurveyedGroup(GroupId name, ClusterId cluster, SortedMap<NodeId, R
                 .map(NodeStatus::id);
     }
 
-    /** As the leader knows it, otherwise the latest of any replica; without members if none knows one. */
+    /** The leader's configuration, or else the latest that any replica has; empty if no replica has one. */
     public Configuration configuration() {
         return statuses()
                 .max(Comparator.comparingLong((NodeStatus each) -> each.isLeader() ? each.term() : -1)
@@ -70,7 +70,7 @@ public record SurveyedGroup(GroupId name, ClusterId cluster, SortedMap<NodeId, R
         return name.equals(other.name) && Lineage.supersedes(cluster, other.cluster);
     }
 
-    /** Whether one of these groups has taken the place of this one, which may still have a leader. */
+    /** Whether one of the given groups was recovered or restored from this group, which may still have a leader. */
     public boolean isSupersededAmong(List<SurveyedGroup> groups) {
         return groups.stream().anyMatch(other -> other.supersedes(this));
     }
@@ -87,13 +87,13 @@ public record SurveyedGroup(GroupId name, ClusterId cluster, SortedMap<NodeId, R
         return configuration().endpoints().stream().map(Endpoint::id).sorted().toList();
     }
 
-    /** The {@link #leader}, or else the one that a replica follows, whose host has not answered. */
+    /** The {@link #leader}, or, if its host has not answered, the leader that some replica reports. */
     public Optional<NodeId> knownLeader() {
         return leader().or(() ->
                 statuses().map(NodeStatus::leader).filter(Objects::nonNull).findFirst());
     }
 
-    /** The hosts with a replica, those first that most likely can serve. */
+    /** The hosts with a replica: the leader first, then healthy replicas, then the rest. */
     public List<NodeId> hosts() {
         NodeId leader = leader().orElse(null);
         return replicas.keySet().stream()
@@ -108,13 +108,13 @@ public record SurveyedGroup(GroupId name, ClusterId cluster, SortedMap<NodeId, R
         return replicas.values().stream().map(ReplicaFacts::status).filter(Objects::nonNull);
     }
 
-    /** Whether the host's replica is a spare that works, so that no command should wait for its vote. */
+    /** Whether the host's replica is a healthy spare. Commands must not wait for a spare to become a voter. */
     public boolean hasSpareOn(NodeId host) {
         ReplicaFacts replica = replicas.get(host);
         return replica != null && replica.isSpare() && replica.problem().isEmpty();
     }
 
-    /** Judges this group of the survey. */
+    /** Assesses the health of this group from the survey. */
     public Verdict verdict(Survey survey) {
         Map<NodeId, Report> reports = new TreeMap<>();
         members().stream().filter(id -> survey.hosts().containsKey(id)).forEach(id -> reports.put(id, Report.STOPPED));
@@ -137,7 +137,10 @@ public record SurveyedGroup(GroupId name, ClusterId cluster, SortedMap<NodeId, R
                         other -> !host.context().unconnected().contains(other));
     }
 
-    /** A host before 0.4.0 names neither the cluster nor the suffrages, so each replica's own role counts. */
+    /**
+     * The configuration to assess. Hosts before 0.4.0 report no cluster id and list every member as a voter, so
+     * replicas that report themselves as healthy learners are left out.
+     */
     private Configuration withSuffrages() {
         Configuration named = configuration();
         if (!named.clusterId().equals(ClusterId.NONE)) {

@@ -10,8 +10,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The groups that a job has begun with one voter, and has not grown yet. Their members cannot show that, because an
- * operator may want so few. So the job marks the first host before it begins, and deletes the mark at its end.
+ * The groups that a recovery or restore has started with one voter, and has not grown to full size yet. The membership
+ * alone cannot show this, because an operator may want a small group. So the job stores a marker on the first host
+ * before it starts the group, and deletes the marker when it is done.
  */
 public final class UnderReplicatedGroups {
     private final Map<GroupId, Map<NodeId, Step.MarkGrowing>> marks = new TreeMap<>();
@@ -23,7 +24,7 @@ public final class UnderReplicatedGroups {
                                 .put(id, mark)));
     }
 
-    /** The task that begins a cluster on this host, preceded by the mark. */
+    /** Wraps the task that starts a cluster on this host, so that the marker is stored first. */
     static Task marked(Task begin, NodeId host, Step.MarkGrowing mark) {
         return mark.voters() <= 1
                 ? begin
