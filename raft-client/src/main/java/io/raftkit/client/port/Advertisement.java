@@ -35,7 +35,7 @@ public final class Advertisement {
         }
     }
 
-    /** The present directory; null if this node is no member or has stopped, so that its own is out of date. */
+    /** The members' current client ports; null if this node is stopped or not a member, because its view is stale. */
     @Nullable
     MemberPorts refresh(NodeStatus status) {
         List<Endpoint> members = status.configuration().endpoints();

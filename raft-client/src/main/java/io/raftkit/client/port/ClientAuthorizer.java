@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Holds the clients of a port against the {@link AccessPolicy}. Thread-safe. */
+/** Checks the clients of a port against the {@link AccessPolicy}. Thread-safe. */
 public final class ClientAuthorizer implements RiskSource {
     private final NodeId server;
     private final AccessPolicy policy;
@@ -34,7 +34,7 @@ public final class ClientAuthorizer implements RiskSource {
         this.isLoopbackOnly = isLoopbackOnly;
     }
 
-    /** Takes up changed tokens. */
+    /** Reloads the tokens. */
     public void refresh() {
         policy.refresh();
     }
@@ -48,7 +48,7 @@ public final class ClientAuthorizer implements RiskSource {
     }
 
     /**
-     * The one check of every request.
+     * Authorizes a request. Every request passes through here.
      *
      * @return whether it is administrative, so that its reply belongs in the audit log
      * @throws InvalidRequestException unless the role allows it
@@ -72,7 +72,7 @@ public final class ClientAuthorizer implements RiskSource {
                 });
     }
 
-    /** Logs the outcome of an administrative request. All pieces of a backup are one call. */
+    /** Logs the outcome of an administrative request. All pieces of a backup are logged as one call. */
     void answered(String from, String group, Frame request, Frame reply) {
         boolean isFailure = reply.kind() == Kind.FAILURE;
         boolean isLaterPiece = switch (Requests.operation(request).orElseThrow()) {
@@ -90,7 +90,7 @@ public final class ClientAuthorizer implements RiskSource {
         }
     }
 
-    /** Without the text of the application's requests. */
+    /** Describes a request for the audit log, without any application data. */
     private static String described(String group, Frame request) {
         Operation operation = Requests.operation(request).orElse(null);
         if (operation == null) {

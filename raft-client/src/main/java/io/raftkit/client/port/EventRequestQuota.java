@@ -36,7 +36,7 @@ public final class EventRequestQuota {
             total++;
             pending.computeIfAbsent(client, first -> new LinkedHashSet<>()).add(request);
         }
-        if (evicted != null) { // without the lock, because its callbacks take that of the node
+        if (evicted != null) { // outside the lock, because the callbacks take the node's lock
             evicted.completeExceptionally(
                     new OverloadedException("too many pending event requests: evicted for another client"));
         }

@@ -12,8 +12,9 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Limits the memory that one client holds at a server. Stops reading from the client while it does not read its
- * answers. With one group, it also stops while the client has too many unanswered requests. With many, one stuck group
- * would then hold up all, so it refuses the requests of a group that has used its {@link FairShare}.
+ * answers. With one group, it also stops while the client has too many unanswered requests. With many groups, that
+ * would let one stuck group block all others, so this class instead refuses the requests of a group that has used its
+ * {@link FairShare}.
  */
 final class FlowControl {
     /** {@link Limits#MAX_LOAD} for all groups of a connection. */
@@ -68,7 +69,7 @@ final class FlowControl {
         return sent;
     }
 
-    /** The socket has taken so many bytes of answers, or is closed. */
+    /** Called when this many bytes of answers were written to the socket, or dropped because it is closed. */
     void written(long bytes) {
         unreadBytes.addAndGet(-bytes);
     }

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 /** The groups of a host, and the requests that concern the host itself. Thread-safe. */
 public final class HostTarget implements PortTarget {
 
-    /** A peer that has named no client port in this time has none, or is down. */
+    /** A peer that has not advertised a client port within this time is assumed to have none, or to be down. */
     private static final long NANOS_TO_HEAR = TimeUnit.SECONDS.toNanos(2);
 
     private final RaftHost host;
@@ -61,7 +61,7 @@ public final class HostTarget implements PortTarget {
     private volatile MemberPorts hosts = new MemberPorts(0, List.of(), List.of());
     private @Nullable HostPort own;
 
-    /** The group {@code default} may have lone nodes as members, which exchange their ports within the group. */
+    /** The group {@code default} may have standalone nodes as members, which exchange their ports within the group. */
     private @Nullable RaftNode ofDefault;
 
     public HostTarget(RaftHost host, List<Endpoint> configured, @Nullable TlsOptions tls, boolean isPlainTextAllowed) {
@@ -189,7 +189,7 @@ public final class HostTarget implements PortTarget {
             case UPLOAD_BACKUP -> operations.restores().upload(group, request.value(), request.body());
             case RESTORE_GROUP ->
                 operations.restores().restore(group, file -> backup(request.body(), file), others.apply(token));
-            default -> throw new IllegalArgumentException(operation + " is no operation of a host");
+            default -> throw new IllegalArgumentException(operation + " is not an operation of a host");
         };
     }
 

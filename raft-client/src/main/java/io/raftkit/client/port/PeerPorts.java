@@ -33,14 +33,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks other hosts at their client ports, with the certificate of this port and the token of an administrator. The
- * questions of a few seconds share their connections; afterwards, no thread and no token is kept.
+ * Asks other hosts at their client ports, with the certificate of this port and the token of an administrator. Requests
+ * within a few seconds of each other share connections; afterwards, no thread and no token is kept.
  */
 final class PeerPorts implements Function<String, OtherHosts>, AutoCloseable {
-    /** For an answer; also the time in which connections take new questions. */
+    /** The request timeout, and also how long a set of connections is reused for new requests. */
     private static final Duration LIMIT = Duration.ofSeconds(5);
 
-    /** Each has connections, and a server that needs no token to be monitored passes on any text as one. */
+    /**
+     * Limits the distinct tokens in use, because each needs its own connections. If monitoring needs no token, callers
+     * could otherwise make the server forward any number of made-up tokens.
+     */
     static final int MAX_TOKENS = 16;
 
     private final NodeId self;
@@ -52,7 +55,7 @@ final class PeerPorts implements Function<String, OtherHosts>, AutoCloseable {
     private final Map<Key, Connections> fresh = new HashMap<>();
     private final Set<Connections> open = new HashSet<>();
 
-    /** Once for each relayed request that has no answer yet. */
+    /** The connections in use, with one element per unanswered forwarded request. */
     private final List<Connections> busy = new ArrayList<>();
 
     private boolean isClosed;
@@ -139,10 +142,11 @@ final class PeerPorts implements Function<String, OtherHosts>, AutoCloseable {
 
     private synchronized Connections acquire(Key key) {
         if (key.ports().isEmpty()) {
-            throw FailureCode.NO_ADDRESS.failure(self + " knows the client port of no host");
+            throw FailureCode.NO_ADDRESS.failure(self + " does not know the client port of any host");
         }
         if (fresh.size() >= MAX_TOKENS && !fresh.containsKey(key)) {
-            throw FailureCode.UNAVAILABLE.failure(self + " passes on requests with too many tokens: try again later");
+            throw FailureCode.UNAVAILABLE.failure(
+                    self + " is forwarding requests with too many tokens: try again later");
         }
         Connections used = connections(key);
         busy.add(used);

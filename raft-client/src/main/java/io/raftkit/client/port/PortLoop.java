@@ -33,7 +33,7 @@ public final class PortLoop {
     private final Set<ServedClient> clients = ConcurrentHashMap.newKeySet();
     private final Mailbox<ServedClient.Reply> replies;
 
-    /** Each is set while its task waits, so that a busy loop collects no backlog of them. */
+    /** Each flag is set while its task is queued, so that duplicate tasks do not pile up on a busy loop. */
     private final AtomicBoolean isNewsDue = new AtomicBoolean();
 
     private final AtomicBoolean isCheckDue = new AtomicBoolean();
@@ -75,7 +75,7 @@ public final class PortLoop {
         forEachClient(isCheckDue, ServedClient::checkToken);
     }
 
-    /** A loop that has never had a client has no thread. */
+    /** Runs an action for each client. Does nothing without clients, which avoids starting an unused loop's thread. */
     private void forEachClient(AtomicBoolean isDue, Consumer<ServedClient> action) {
         if (clients.isEmpty() || isDue.getAndSet(true)) {
             return;

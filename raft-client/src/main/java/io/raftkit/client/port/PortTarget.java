@@ -11,11 +11,11 @@ import io.raftkit.transport.netty.HostPort;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What a {@link ClientPort} serves: a lone node, or the groups of a host. Thread-safe. */
+/** What a {@link ClientPort} serves: a standalone node, or the groups of a host. Thread-safe. */
 public interface PortTarget extends AutoCloseable {
     NodeId id();
 
-    /** The node of a group; that of a lone node is the group {@code default}. */
+    /** The node of a group. A standalone node serves the group {@code default}. */
     Optional<RaftNode> node(String group);
 
     /** Why clients should not ask this server for the group; empty if they may. */
@@ -27,7 +27,7 @@ public interface PortTarget extends AutoCloseable {
     /** Updates the client ports of the other servers, and returns false if the node is not started yet. */
     boolean refresh();
 
-    /** The members of a node's group; null if it is no member, so that its own knowledge is out of date. */
+    /** The members of a node's group; null if the node is not a member, because its view is then stale. */
     @Nullable
     MemberPorts directory(RaftNode node);
 
@@ -38,7 +38,7 @@ public interface PortTarget extends AutoCloseable {
     @Override
     default void close() {}
 
-    /** A node without a host. It serves clients in any condition, and tells them why it fails their requests. */
+    /** A standalone node. It accepts clients even when unhealthy, and reports the problem in each failed request. */
     final class Lone implements PortTarget {
         private final RaftNode node;
         private @Nullable Advertisement advertisement;

@@ -194,7 +194,7 @@ sealed interface Protocol {
             return true;
         }
 
-        /** The client looks for the group at the other hosts next, so it must know the latest of them. */
+        /** Sends the current host list before "no such group", because the client searches those hosts next. */
         @Override
         public void appendEnd(Channel channel, String group, long attachment, Refusal refusal) {
             if (refusal.remedy() == Remedy.NO_GROUP) {

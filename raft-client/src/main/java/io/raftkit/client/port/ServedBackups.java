@@ -18,8 +18,8 @@ import java.util.function.Consumer;
  * The backups that one client is reading. Runs on the loop of its connection.
  *
  * <p>Their requests are of the kind {@link Kind#SNAPSHOT}, with a text of {@link Requests} and a {@code value} that
- * identifies the backup. A server of an earlier release would close the connection on a new kind. It ignores the text
- * instead and answers without a piece, so that the client can name the cause.
+ * identifies the backup. A server of an earlier release would close the connection on an unknown frame kind. With this
+ * encoding, it ignores the text and sends an empty answer, from which the client can tell that the server is too old.
  */
 final class ServedBackups {
 
@@ -52,7 +52,7 @@ final class ServedBackups {
         }
         Open backup = open.get(id);
         if (backup == null) {
-            throw new UnreachableException("the connection was lost during the backup: begin it again");
+            throw new UnreachableException("the connection was lost during the backup: start it again");
         }
         BackupSender sender = backup.sender();
         if (step.equals(Requests.END_BACKUP)) {

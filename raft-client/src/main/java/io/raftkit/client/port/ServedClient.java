@@ -60,7 +60,10 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
     private final ServedBackups backups = new ServedBackups();
     private final Map<String, ServedGroup> groups = new HashMap<>();
 
-    /** The groups that may {@linkplain ServedGroup#awaitsNews await news}. Each turn visits only these. */
+    /**
+     * The groups that may {@linkplain ServedGroup#awaitsNews await updates}. The periodic update visits only these
+     * groups.
+     */
     private final Set<ServedGroup> active = new LinkedHashSet<>();
 
     private List<Reply> unsent = new ArrayList<>();
@@ -70,14 +73,14 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
     private String token = "";
     private long turn;
 
-    // The handshake replaces both.
+    // The protocol and flow control start with defaults, which the handshake replaces.
     private Protocol protocol;
     private FlowControl flow;
 
     /** Set once the port stops; completes when all replies are written. */
     private @Nullable CompletableFuture<Void> drained;
 
-    /** Whether the client is of a revision that expects frames other than replies. */
+    /** Whether the client's protocol revision accepts unsolicited frames, such as leader and membership updates. */
     private boolean takesNews;
 
     /** Whether bytes have arrived since the last frame to the client. */
@@ -252,7 +255,7 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
         return done;
     }
 
-    /** Also releases the nodes of idle groups that have ended. */
+    /** Periodically checks each group's leader, and releases idle groups whose node was closed or replaced. */
     private void checkGroupsLater(ChannelHandlerContext ctx) {
         Runnable check = () -> {
             for (ServedGroup group : groups.values()) {
@@ -308,7 +311,7 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Reports changes, and shows a client whose request is still arriving or pending that this server is there. */
+    /** Pushes leader and membership updates, or else a keep-alive if a request is still arriving or pending. */
     void sendNews() {
         turn++;
         if (isWelcome && channel.isWritable()) {
@@ -326,7 +329,9 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Writes the news of a group, then its replies, then its end if that has come. Returns whether there was any. */
+    /**
+     * Writes a group's updates, then its replies, then a detach if one is due. Returns whether anything was written.
+     */
     private boolean appendNews(ServedGroup group, List<Frame> answers) {
         group.refresh(turn);
         List<Frame> frames = takesNews || !answers.isEmpty() || turn == 0 ? group.news(takesNews) : new ArrayList<>();
@@ -346,7 +351,7 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
         return unsent.size() == 1;
     }
 
-    /** Sends the collected replies, those of each group preceded by its news. */
+    /** Sends the collected replies, those of each group preceded by its leader and membership updates. */
     void sendReplies() {
         List<Reply> batch = unsent;
         unsent = new ArrayList<>();

@@ -49,7 +49,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One client's attachment to one node: serves its requests, and reports changes. On the loop of its connection. */
-// The callbacks of futures pass on their failures.
+// The ignored futures' callbacks send any failure to the client.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class ServedGroup {
     private final ServedClient client;
@@ -113,15 +113,15 @@ final class ServedGroup {
         return load == 0 ? end : null;
     }
 
-    /** Whether the client waits for news. Otherwise they precede its next reply, so idle groups cost nothing. */
+    /** Whether updates must be pushed now. Otherwise they are sent with the next reply, so idle groups cost nothing. */
     boolean awaitsNews() {
         return requests > followed.size()
                 || reportedCluster.equals(ClusterId.NONE)
-                || reportedLeader == null // the client would go on expecting no answers
+                || reportedLeader == null // the client must learn when there is a leader again
                 || name.equals(GroupId.DEFAULT.value());
     }
 
-    /** Looks at the members and the condition of the node, once in each turn of the port. */
+    /** Rereads the node's members and health, at most once per update period of the port. */
     void refresh(long turn) {
         if (refreshedIn != turn && end == null) {
             refreshedIn = turn;
@@ -148,7 +148,7 @@ final class ServedGroup {
         hadNoLeader = hasNoLeader;
     }
 
-    /** Sends the event requests to another server. */
+    /** Fails the pending event requests, so that the client retries them on another server. */
     void failEvents(String reason) {
         List.copyOf(followed.values())
                 .forEach(events -> events.completeExceptionally(new NotLeaderException(reason, null)));
@@ -217,8 +217,8 @@ final class ServedGroup {
     }
 
     /**
-     * A client before 0.4.0 would conclude from the report that this server is stuck, and send its query to the next.
-     * So it gets the report after the answer.
+     * Answers a status request. A client before 0.4.0 gets the status only after its executing queries are answered.
+     * Otherwise it would conclude that this server is stuck, and repeat the slow query on the next server.
      */
     private void status(Consumer<Frame> target, Frame request) {
         List<Long> executing = reads.entrySet().stream()
@@ -296,7 +296,7 @@ final class ServedGroup {
                 members.transfer(request.text().isEmpty() ? null : NodeId.of(request.text()))
                         .thenApply(done -> 0L);
             case TAKE_SNAPSHOT -> node.snapshot().thenApply(Snapshot::index);
-            default -> throw new IllegalArgumentException(operation + " is no operation of a node");
+            default -> throw new IllegalArgumentException(operation + " is not an operation of a node");
         };
     }
 
@@ -344,7 +344,7 @@ final class ServedGroup {
                 published.get(0).index());
     }
 
-    /** The leader, the cluster and its members, as far as they have changed. A former member names no leader. */
+    /** The frames that report changes of the leader, cluster id or members. A removed member reports no leader. */
     List<Frame> news(boolean takesNews) {
         NodeStatus status = node.status();
         List<Frame> frames = new ArrayList<>();
