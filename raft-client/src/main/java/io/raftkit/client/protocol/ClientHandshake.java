@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The first frame in each direction. Both begin with the same four bytes and the protocol's version, which must be
- * equal on both sides. They end with its revision, which may differ: the first revision sends none, and ignores it.
+ * equal on both sides. They end with the protocol revision, which may differ. Peers of the first revision neither send
+ * nor read that field.
  */
 public final class ClientHandshake {
     public static final int FIRST_REVISION = 0;
@@ -106,7 +107,7 @@ public final class ClientHandshake {
     public enum Remedy {
         /** Perhaps another server accepts it. */
         ANOTHER_SERVER(1),
-        /** The servers have begun a new cluster, in which the client's state is not valid. */
+        /** The servers have started a new cluster, in which the client's state is not valid. */
         NEW_CLIENT(2),
         /** The client's token is missing or wrong. */
         RIGHT_TOKEN(3),

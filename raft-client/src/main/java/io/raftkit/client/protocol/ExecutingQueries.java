@@ -7,7 +7,10 @@ import java.util.stream.Collectors;
 
 /** The text of the reply to {@link Kind#STATUS}: the numbers of this client's queries that the server is executing. */
 public final class ExecutingQueries {
-    /** The value says that the client reads that text. Releases before 0.4.0 send 0, and ignore value and text. */
+    /**
+     * The status request. Value 1 means that the client understands the list of executing queries. Releases before
+     * 0.4.0 send 0, and ignore both the value and the list.
+     */
     public static final Frame STATUS_REQUEST = new Frame(Kind.STATUS, 0, 1, "", Bytes.EMPTY);
 
     private static final String WORD = "executing ";

@@ -41,7 +41,7 @@ public enum Failure {
     UNREACHABLE(14, UnreachableException.class),
     STORAGE(15, StorageException.class);
 
-    /** The refusal of a command of a client that may only read. Releases before 0.4.0 know it by this text. */
+    /** The error for a command from a read-only client. Releases before 0.4.0 match this exact text. */
     public static final String READ_ONLY = "the token of this client allows it to read, not to write";
 
     private static final int MAX_CHARACTERS = 1000;
@@ -89,7 +89,7 @@ public enum Failure {
                 Bytes.utf8((char) failure.code + label));
     }
 
-    /** The reply to an operation that was refused or has failed. No state machine was asked. */
+    /** The reply to a refused or failed administrative operation. Never reported as a state machine failure. */
     public static Frame ofOperation(long number, Throwable thrown) {
         Throwable cause = FailureCode.cause(thrown);
         String message = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
@@ -99,14 +99,14 @@ public enum Failure {
                 FailureCode.of(cause).label());
     }
 
-    /** Whether a server has refused an operation without a code. One before 0.4.0 does so if it does not know it. */
+    /** Whether a refusal has no failure code, which is how a server before 0.4.0 answers an unknown operation. */
     public static boolean isOfEarlierRelease(Throwable failure) {
         Throwable cause = FailureCode.cause(failure);
         return (cause instanceof InvalidRequestException || cause instanceof StateMachineException)
                 && FailureCode.given(cause).isEmpty();
     }
 
-    /** Replaces the message of such a server, which names only the part that it could not decode. */
+    /** The error that replaces an old server's decoding error with advice to upgrade. */
     public static RaftException needsUpgrade(String server) {
         return FailureCode.UNSUPPORTED.failure(server + " runs a release before 0.4.0, whose client port does not know"
                 + " this request: upgrade it, or use its HTTP port");

@@ -2,7 +2,8 @@ package io.raftkit.client.protocol;
 
 /**
  * Shares a limit of bytes among groups: a group may hold at most as much as is still free. One stuck group thus holds
- * half, and n of them leave one part in n + 1 to the others. A group that holds nothing may always ask once.
+ * half, and n stuck groups leave 1/(n + 1) of the limit to the others. A group that holds nothing may always send one
+ * request.
  */
 public final class FairShare {
     private FairShare() {}

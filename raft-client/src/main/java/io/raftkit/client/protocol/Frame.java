@@ -34,9 +34,9 @@ public record Frame(Kind kind, long number, long value, String text, Bytes body)
         /** The text is the consistency, the body the query. */
         READ(2),
         /**
-         * Asks for the events after the index {@code value}. The text says whose: {@link Frame#EVENTS_OF_FIRST} or
-         * {@link Frame#EVENTS_OF_ALL}. Clients of earlier releases send none, and servers of those ignore it: the reply
-         * then has all events, with plain addresses.
+         * Asks for the events after the index {@code value}. The text selects the state machines:
+         * {@link Frame#EVENTS_OF_FIRST} or {@link Frame#EVENTS_OF_ALL}. Clients of earlier releases send no text, and
+         * servers of those releases ignore it: the reply then has all events, with plain addresses.
          */
         EVENTS(3),
         /** The client no longer waits for the reply to the request with this number. */

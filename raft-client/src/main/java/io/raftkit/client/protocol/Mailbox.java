@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Hands items from any thread to an event loop, which processes them in batches, and reads its sockets between two of
- * them. Netty 4.2 alone runs tasks for up to a second while new ones keep coming.
+ * Hands items from any thread to an event loop, which processes them in batches, and reads its sockets between batches.
+ * With plain tasks, Netty 4.2 would not read for up to a second while new tasks keep arriving.
  */
 public final class Mailbox<T> {
     private final EventLoop loop;

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 /** Creates, encodes and decodes a {@link ServerReport}. */
 public final class ServerReports {
     /**
-     * The newest format of a configuration that clients from before feature level 2 read. The next one has the same
-     * layout: its number only keeps servers of those releases out of the cluster.
+     * The newest format of a configuration that clients from before feature level 2 can read. The next format has the
+     * same layout, so it can be relabelled: its higher number only keeps servers of those releases out of the cluster.
      */
     private static final int CONFIGURATION_FORMAT = 3;
 
