@@ -57,7 +57,7 @@ public record NodeViews(Map<String, Map<?, ?>> views) {
                 .filter(leader -> !hasVotersOf(configuration, leader))
                 .isPresent();
         return isOutdated
-                ? unknown("this server knows other voters than the leader: try again, or ask the leader")
+                ? unknown("this server and the leader report different voters: try again, or ask the leader")
                 : Verdict.of(configuration, reports(), false);
     }
 

@@ -23,15 +23,15 @@ public record Report(
 
     /** Whether a replica counts towards a majority. */
     public enum State {
-        /** It votes and stores entries, even if its state differs from those of others. */
+        /** The replica votes and stores entries, even if its state has diverged. */
         WORKING,
-        /** It is a member, but lags, hangs or has no leader. */
+        /** The replica is a member, but lags, hangs or has no leader. */
         TROUBLED,
-        /** It is new, emptied or removed, so it cannot know how the group is. */
+        /** The replica is new, has lost its data or was removed, so its view of the group is unreliable. */
         OUTSIDE,
         /** Its server answers, but the replica does not run. */
         STOPPED,
-        /** It is connected to a member, but has no address at which it can be asked. */
+        /** The replica is connected to a member, but its status cannot be queried, because no address is known. */
         NOT_ASKED;
 
         /** The state for a health cause in lower case. Older servers report no cause, so their reason decides. */
@@ -46,7 +46,9 @@ public record Report(
             return isNewcomer && state != State.STOPPED ? OUTSIDE : state;
         }
 
-        /** A reason names differences after all problems that keep a replica from working. */
+        /**
+         * Whether divergence is the only problem. A health text lists divergence last, so nothing else may precede it.
+         */
         private static boolean beginsWithDifference(String reason) {
             return reason.matches("(?s)[^;:]* differs? (from|in) .*");
         }

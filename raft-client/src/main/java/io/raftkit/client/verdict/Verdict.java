@@ -197,7 +197,7 @@ public final class Verdict {
         return leader == null ? 0 : report(leader).committed();
     }
 
-    /** Whether this server votes beside one whose lag cannot be measured, because its host reports no index. */
+    /** Whether this server is a voter, and some working member's lag is unknown because its host reports no index. */
     public boolean mayHideLag(NodeId id) {
         return configuration.isVoter(id)
                 && working.stream()
@@ -205,9 +205,10 @@ public final class Verdict {
     }
 
     /**
-     * Why a server must not stop; empty if it can. Each group must keep a majority. Besides, a rollout must not go on
-     * past an outvoted replica, or the faulty build would gain the majority. A server that has an outvoted replica
-     * itself is exempt from that, because it needs a restart to get the corrected build.
+     * Why a server must not stop; empty if it can. Each group must keep a majority. Besides, a rollout must not
+     * continue while a replica is outvoted (has diverged from the majority), or the faulty build would gain the
+     * majority. A server that has an outvoted replica itself is exempt from that, because it needs a restart to get the
+     * corrected build.
      *
      * @param groups the verdicts, by the names for the message
      * @param index for each name, the entry that a voter must have applied to count
