@@ -32,7 +32,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Hosts without Raft. Steps wait until the test lets them end, and one that a real host would refuse fails the test. */
+/** Hosts without Raft. The test completes each step. A step that a real host would refuse fails the test. */
 final class FakeHosts implements Hosts {
     final SortedMap<NodeId, String> zones = new TreeMap<>();
     final Set<NodeId> down = new TreeSet<>();
