@@ -16,21 +16,25 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * Tells members that have yet to be started from members that this node is cut off from. A node without a leader must
- * be ready in the first case, or an ordered start stops. It must not in the second, or a bad rollout goes on.
+ * Distinguishes members that are not started yet from running members that this node cannot reach. In the first case a
+ * leaderless node must pass the readiness probe, or a one-by-one start would never reach a quorum. In the second case
+ * the probe must fail, so that a faulty rollout stops.
  *
  * <p>Two signs show that a member runs although it is not connected: it listens at its address, or it is an earlier pod
- * of the same StatefulSet. Kubernetes starts pods from the first and updates them from the last, so the second sign
- * also works behind a firewall or without DNS.
+ * of the same StatefulSet. Kubernetes starts pods in ascending order and updates them in descending order, so the
+ * second sign also works behind a firewall or without DNS.
  */
 final class AbsentMembers {
     private static final Pattern POD = Pattern.compile("([^.]+)-([0-9]{1,6})\\..*");
     private static final int CONNECT_MILLIS = 2_000;
 
-    /** A node waits for the caller's first message. A proxy without a node behind it closes within this time. */
+    /**
+     * A probe connection that stays open this long has reached a node, which waits for the caller's first message. A
+     * proxy without a node behind it closes the connection sooner.
+     */
     private static final int SILENCE_MILLIS = 300;
 
-    /** Less than the default timeout of a probe of Kubernetes. */
+    /** The time limit of a check. Shorter than the default timeout of a Kubernetes probe. */
     private static final int ANSWER_MILLIS = 500;
 
     private final Endpoint self;
@@ -47,7 +51,7 @@ final class AbsentMembers {
     }
 
     /**
-     * Whether members are missing, and none of them seems to run. If that takes long, the previous result counts.
+     * Whether members are missing, and none of them seems to run. If the check times out, returns the previous result.
      *
      * @param others the other members
      * @param missing those of them that are not connected
@@ -63,7 +67,10 @@ final class AbsentMembers {
         return check.copy().completeOnTimeout(lastResult, ANSWER_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** Pods have the names {@code SET-0.SERVICE}, {@code SET-1.SERVICE} and so on. */
+    /**
+     * Whether a pod with a lower ordinal than this one is missing. Pods are named {@code SET-0.SERVICE},
+     * {@code SET-1.SERVICE} and so on.
+     */
     private boolean lacksEarlierPod(List<Endpoint> others, List<Endpoint> missing) {
         Matcher own = POD.matcher(self.address());
         return own.matches()

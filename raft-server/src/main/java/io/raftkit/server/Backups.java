@@ -34,7 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /**
- * Saves a running cluster in a file, and begins a new cluster from such a file. Neither needs the state machine, so
+ * Saves a running cluster in a file, and starts a new cluster from such a file. Neither needs the state machine, so
  * both work in any process, and for a state on the heap or on disk.
  *
  * <pre>{@code
@@ -46,7 +46,7 @@ public final class Backups {
     /** Called repeatedly, on the thread that saves or restores. */
     @FunctionalInterface
     public interface Progress {
-        /** So many bytes of the state are written. */
+        /** Reports how many bytes of the state have been written so far. */
         void update(long doneBytes, long totalBytes);
     }
 
@@ -54,9 +54,9 @@ public final class Backups {
 
     /**
      * Saves every write that was acknowledged before this call. Blocks until the file is durable and verified; until
-     * then, it has another name.
+     * then, the file has a temporary name.
      *
-     * @param cluster of a node in this process, or of a client with the rights of an administrator
+     * @param cluster the administration of a node in this process, or of a client with the rights of an administrator
      * @return the cluster, the last entry and the time of the backup
      * @throws RaftException if no server makes a backup, see {@link Administration#backup}
      * @throws IOException if the file exists or cannot be written, or the server fails meanwhile
@@ -116,12 +116,12 @@ public final class Backups {
     /**
      * Creates the data directory of a server that is the only member of a new cluster, with the state in a backup.
      * Other servers join it with empty directories. If this fails, no server starts in the directory until a restore
-     * has succeeded. For other stores than those of a directory, see {@link RaftServerBuilder#restore}.
+     * has succeeded. For custom stores, see {@link RaftServerBuilder#restore}.
      *
      * @param directory new or empty
-     * @param self the id of the server, and its address for other nodes
+     * @param self the id of the server, and its Raft address
      * @return the first snapshot of the new cluster
-     * @throws IOException if the backup is damaged, or the directory contains data or cannot be written
+     * @throws IOException if the backup is corrupt, or the directory contains data or cannot be written
      */
     public static Snapshot restore(Path file, Path directory, Endpoint self, Progress progress) throws IOException {
         try {
@@ -133,10 +133,10 @@ public final class Backups {
     }
 
     /**
-     * The setting {@code group} of the servers of which a backup was made. The default for a group of hosts, and for a
-     * backup from before 0.4.0.
+     * Returns the {@code group} setting of the standalone servers from which a backup was taken. Returns the default
+     * group if the backup comes from a multi-group host or from a release before 0.4.0.
      *
-     * @throws IOException if the file is damaged, or is no backup
+     * @throws IOException if the file is corrupt, or is not a backup
      */
     public static GroupId groupOf(Path file) throws IOException {
         return SnapshotArchive.origin(file)
@@ -145,15 +145,17 @@ public final class Backups {
                 .orElse(GroupId.DEFAULT);
     }
 
-    /** Like {@link #restore(Path, Path, Endpoint, Progress)}, for another {@code group} than {@link #groupOf}. */
+    /**
+     * Like {@link #restore(Path, Path, Endpoint, Progress)}, but uses the given group name instead of {@link #groupOf}.
+     */
     public static Snapshot restore(Path file, Path directory, GroupId group, Endpoint self, Progress progress)
             throws IOException {
         return restore(file, directory, Restore.as(group, self), progress);
     }
 
     /**
-     * Like {@link #restore(Path, Path, Endpoint, Progress)}, also for one of several first members: pass {@code
-     * Restore.among(Backups.groupOf(file), id, members)} on each of them.
+     * Like {@link #restore(Path, Path, Endpoint, Progress)}, but also supports a new cluster with several initial
+     * members: pass {@code Restore.among(Backups.groupOf(file), id, members)} on each of them.
      */
     public static Snapshot restore(Path file, Path directory, Restore server, Progress progress) throws IOException {
         return restore(file, StoreSpec.in(directory), server, progress);
@@ -178,11 +180,11 @@ public final class Backups {
     }
 
     /**
-     * Creates and starts a group on a running host, with the state in a backup of any group or lone cluster. The host
-     * is its only member; other hosts join it. If this fails, the host has no such group.
+     * Creates and starts a group on a running host, with the state in a backup of any group or standalone cluster. The
+     * host is its only member; other hosts join it. If this fails, the host has no such group.
      *
      * @throws IllegalStateException if the host has the group, or {@code groups(..)} gives it no state machine
-     * @throws IOException if the backup is damaged, or cannot be written
+     * @throws IOException if the backup is corrupt, or cannot be written
      */
     public static RaftNode restore(Path file, RaftHost host, GroupId group, Progress progress) throws IOException {
         GroupBuilder builder = host.group(group);
@@ -195,7 +197,7 @@ public final class Backups {
     }
 
     /**
-     * The backups in a directory of {@code raftkit backup --all-groups}, for {@code RemoteHosts.restoreGroups}.
+     * The backups in a directory written by {@code raftkit backup --all-groups}, for {@code RemoteHosts.restoreGroups}.
      *
      * @return a new map, from which you can remove groups
      * @throws IOException if the backup is unfinished, or the files differ from its manifest

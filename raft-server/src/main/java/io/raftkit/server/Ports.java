@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What a server offers to clients and operators: the client port, HTTP and metrics. */
 final class Ports implements AutoCloseable {
-    /** Where the application's own web server listens is unknown. */
+    /** Stands for the unknown address of the application's own web server, which may be reachable from anywhere. */
     private static final HostPort ANYWHERE = new HostPort("0.0.0.0", 0);
 
     private static final Duration HANDSHAKE_LIMIT = Duration.ofSeconds(10);
@@ -68,7 +68,7 @@ final class Ports implements AutoCloseable {
         this.served = served;
     }
 
-    /** Finds a port in use before the data is opened; the ports themselves are opened only afterwards. */
+    /** Fails early if a port is in use. The ports themselves are opened only after the data has been opened. */
     static void requireFree(ServerSpec spec) {
         ServerPlan plan = spec.plan();
         HostPort listen = spec.network().listen();
@@ -143,7 +143,7 @@ final class Ports implements AutoCloseable {
         return present;
     }
 
-    /** A server without HTTPS needs this only when another server has it. */
+    /** The trust settings for HTTPS requests to other servers. Created on demand if this server serves plain HTTP. */
     private synchronized Optional<HttpsTrust> httpsTrust() {
         TlsOptions tls = spec.security().peers().tls();
         if (https == null && tls != null && isOpen) {
@@ -157,7 +157,7 @@ final class Ports implements AutoCloseable {
         return served.transport() instanceof NettyTransport netty ? netty.clientAddress(server) : Optional.empty();
     }
 
-    /** The routes with the checks that {@link HttpApi} makes for its own. */
+    /** The handler for the application's own web server: all routes, with the same checks as in {@link HttpApi}. */
     synchronized RequestHandler mounted() {
         isMounted = true;
         if (isOpen) {
@@ -200,7 +200,7 @@ final class Ports implements AutoCloseable {
         return Optional.ofNullable(httpAddress);
     }
 
-    /** Accepts no further clients. The future completes when the present ones have their answers. */
+    /** Stops accepting clients. The future completes when all pending requests are answered. */
     synchronized CompletableFuture<Void> drain() {
         isOpen = false;
         routes = null;
@@ -212,7 +212,7 @@ final class Ports implements AutoCloseable {
     @Override
     public void close() {
         List<Runnable> steps = new ArrayList<>();
-        synchronized (this) { // not held while the event loops end, which may run the application's routes
+        synchronized (this) { // released before closing: the event loops may still be running application routes
             Optional.ofNullable(http).ifPresent(open -> steps.add(open::close));
             Optional.ofNullable(https).ifPresent(open -> steps.add(open::close));
             Optional.ofNullable(clients).ifPresent(open -> steps.add(open::close));

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  *         .id("n1").members("n1=host1:7000", "n2=host2:7000", "n3=host3:7000")
  *         .directory(Path.of("data"))
  *         .stateMachine(new Bank())
- *         .tls(tls).clients(":7100").http(":8000")
+ *         .tls(tls).clients("host1:7100").http(":8000")
  *         .start();
  * server.await();
  * }</pre>
@@ -87,7 +87,7 @@ public final class RaftServer implements AutoCloseable {
                 () -> FileSnapshotStore.open(directory.resolve("snapshots")));
     }
 
-    /** Its thread begins with the first task. */
+    /** Creates a timer, whose thread starts only when the first task is scheduled. */
     private static ScheduledExecutorService timer(String name) {
         return new ScheduledThreadPoolExecutor(1, daemons(name), new ThreadPoolExecutor.DiscardPolicy());
     }
@@ -111,7 +111,7 @@ public final class RaftServer implements AutoCloseable {
      * Starts the node, then opens the ports. If that fails, the server is closed.
      *
      * @return this server
-     * @throws io.raftkit.error.RaftException if the data is damaged, or a port cannot be opened
+     * @throws io.raftkit.error.RaftException if the data is corrupt, or a port cannot be opened
      */
     public synchronized RaftServer start() {
         if (isStarted || isClosing) {
@@ -144,7 +144,7 @@ public final class RaftServer implements AutoCloseable {
     }
 
     /**
-     * The node, also before the start. Close the server, not the node.
+     * Returns the node, even if the server is not started yet. Close the server, not the node.
      *
      * @throws IllegalStateException if the server hosts groups
      */
@@ -169,26 +169,29 @@ public final class RaftServer implements AutoCloseable {
     }
 
     /**
-     * Whether the node has known no leader for ten election timeouts, and the members that it lacks seem not to be
-     * started: none listens at its address, or is an earlier pod of its StatefulSet. That check takes up to half a
-     * second. A readiness probe must pass then if the members are started one after the other, as {@code
-     * /health/ready} does. For a host: whether it is ready although most of its groups cannot serve.
+     * Whether this node is only waiting for other members to be started. This is true if the node has had no leader for
+     * ten election timeouts, and no disconnected member seems to be running: none listens at its address or is an
+     * earlier pod of the same StatefulSet. The check takes up to half a second.
+     *
+     * <p>If members are started one after the other, a readiness probe must pass in this state, as
+     * {@code /health/ready} does. For a host, returns whether the host counts as ready although most of its groups
+     * cannot serve.
      */
     public boolean waitsForOthers() {
         return served.waitsForOthers();
     }
 
-    /** The {@linkplain RaftNode#risks risks} of the node or host, with those of the tokens and ports. */
+    /** The {@linkplain RaftNode#risks risks} of the node or host, including risks that concern its tokens and ports. */
     public List<Risk> risks() {
         return served.risks();
     }
 
-    /** Why the node or host has stopped by itself; empty if it has not. A group that fails stops alone. */
+    /** The failure that stopped the node or host, if any. The failure of a single group does not stop its host. */
     public Optional<Throwable> failure() {
         return served.failure();
     }
 
-    /** The id of the node, and its address for other nodes. */
+    /** The id of the node and its Raft address, to which other nodes connect. */
     public Endpoint endpoint() {
         return spec.plan().self().endpoint();
     }
@@ -204,13 +207,14 @@ public final class RaftServer implements AutoCloseable {
     }
 
     /**
-     * All routes of this server, for a web server of your own. Pass it paths without your prefix. Administration needs
-     * the administrators' token. Without tokens for clients, all other routes are open to
-     * every client of your web server, under any host name. It answers 503 unless the server is running.
+     * All routes of this server, for a web server of your own. Strip your path prefix from requests before you pass
+     * them to the handler. Administration needs the administrators' token. Without tokens for clients, all other routes
+     * are open to every client of your web server, under any host name. The handler answers 503 unless the server is
+     * running.
      *
      * <p>Send the {@code body()} of an answer, and then the parts of its {@code rest()} if there is one. The live page
      * works only at {@code /ui}, without a prefix, and shows the other members as this server sees them. Stop your web
-     * server before this one, which does not wait for its requests.
+     * server before this server, because {@link #close} does not wait for the handler's requests.
      */
     public RequestHandler handler() {
         return ports.mounted();
@@ -220,8 +224,8 @@ public final class RaftServer implements AutoCloseable {
      * Blocks until the server is closed or has failed. Meanwhile, a termination signal closes it. Call it at the end of
      * {@code main}: the threads of a server do not keep the JVM alive.
      *
-     * @throws NodeStoppedException if the node or host has failed; the server is closed then. A group that fails
-     *     stops alone
+     * @throws NodeStoppedException if the node or host has failed; the server is closed then. The failure of a single
+     *     group does not stop its host
      */
     public void await() throws InterruptedException {
         Thread hook = new Thread(this::close, "raftkit-" + endpoint().id() + "-shutdown");
@@ -281,7 +285,7 @@ public final class RaftServer implements AutoCloseable {
     }
 
     private void stop() {
-        boolean isInterrupted = Thread.interrupted(); // deferred: it would close open files
+        boolean isInterrupted = Thread.interrupted(); // restored below: an interrupt would close open files
         timer.shutdownNow();
         try (served;
                 ports) {

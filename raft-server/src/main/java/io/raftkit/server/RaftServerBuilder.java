@@ -35,12 +35,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds one {@link RaftServer}. Required: the state machine or {@link #groups}, the id, the members and the
- * directory. The client port and HTTP are off unless they have an address. Of two calls that concern one setting, the
- * later one counts. A setting that has no effect is logged as a warning.
+ * Builds one {@link RaftServer}. Required: the state machine or {@link #groups}, the id, the members and the directory.
+ * The client port and HTTP are off unless they have an address. If a setting is given twice, the later value wins. A
+ * setting that has no effect is logged as a warning.
  *
- * <p>An address without a host, such as {@code :7100}, is on loopback. A server talks to other machines only with {@link
- * #tls} or {@link #plainText}, and serves them HTTP only with {@link #clientTokenFile} or if they are declared trusted.
+ * <p>An address without a host, such as {@code :7100}, is on loopback. A server talks to other machines only with
+ * {@link #tls} or {@link #plainText}, and serves them HTTP only with {@link #clientTokenFile} or if they are declared
+ * trusted.
  */
 public final class RaftServerBuilder {
     private final GivenSettings given = new GivenSettings();
@@ -54,13 +55,16 @@ public final class RaftServerBuilder {
         return parsed(Settings.ID, value);
     }
 
-    /** The first members of the cluster, this node included, as {@code id=host:port}; the same on each. */
+    /**
+     * The initial members of the cluster, including this node, as {@code id=host:port}. Use the same list on every
+     * member.
+     */
     public RaftServerBuilder members(String... endpoints) {
         return with(Settings.MEMBERS, Settings.endpoints(endpoints));
     }
 
     /**
-     * Takes the first members and their addresses from a JSON file: {@code {"n1": {"id": "n1", "addr": "host1:7000",
+     * Takes the initial members and their addresses from a JSON file: {@code {"n1": {"id": "n1", "addr": "host1:7000",
      * "clients": "host1:7100", "http": ":8000"}, ...}}.
      */
     public RaftServerBuilder clusterFile(Path file) {
@@ -68,8 +72,8 @@ public final class RaftServerBuilder {
     }
 
     /**
-     * Adds this node to a running cluster. Has no effect once it is a member. It needs an {@link #address}, unless the
-     * members or the cluster file have one for it.
+     * Adds this node to a running cluster. Has no effect once the node is a member. The node needs an {@link #address},
+     * unless the members or the cluster file list its address.
      *
      * @param known members of that cluster as {@code id=host:port}; one is enough
      */
@@ -77,7 +81,7 @@ public final class RaftServerBuilder {
         return with(Settings.JOIN, List.of(known));
     }
 
-    /** See {@link RaftNodeBuilder#neverBootstrap}. On a host, no new group can begin then. */
+    /** See {@link RaftNodeBuilder#neverBootstrap}. On a host, this also prevents new groups from bootstrapping. */
     public RaftServerBuilder neverBootstrap() {
         return with(Settings.NEVER_BOOTSTRAP, true);
     }
@@ -98,10 +102,11 @@ public final class RaftServerBuilder {
     }
 
     /**
-     * The data directory of this node alone, which is created if necessary. It must outlive the process. A new one may
-     * contain only hidden entries and those of the file system, such as {@code lost+found}, empty directories
-     * {@code log}, {@code state} and {@code snapshots}, and the files of your own stores. It may also be the
-     * directory of a node that was built without a server, with {@code log} and {@code snapshots}.
+     * The data directory of this node, which is created if necessary. It must be persistent, and not shared with
+     * another node. A new directory may contain only hidden entries and entries that the file system creates, such as
+     * {@code lost+found}, empty directories {@code log}, {@code state} and {@code snapshots}, and the files of your own
+     * stores. It may also be the directory of a node that was built without a server, with {@code log} and
+     * {@code snapshots}.
      */
     public RaftServerBuilder directory(Path value) {
         return with(Settings.DIRECTORY, value);
@@ -116,8 +121,8 @@ public final class RaftServerBuilder {
     }
 
     /**
-     * Names the application in its data directory, which a server with another name, or none, then refuses. Without a
-     * name, the server guesses by the packages of its classes.
+     * Records the application's name in the data directory. A server with a different name, or without one, then
+     * refuses to open the directory. If no name is set, the server identifies the application by its Java packages.
      */
     public RaftServerBuilder applicationName(String name) {
         return parsed(Settings.APPLICATION_NAME, name);
@@ -150,15 +155,18 @@ public final class RaftServerBuilder {
         return with(Settings.GROUPS, setup);
     }
 
-    /** Like {@link #node}, for a server with {@link #groups}: sets its limits, or another log, for instance. */
+    /**
+     * Like {@link #node}, for a server with {@link #groups}: customizes the host, for example its limits or its log.
+     */
     public RaftServerBuilder host(Consumer<RaftHostBuilder> settings) {
         given.add(Settings.HOST, settings, Consumer::andThen);
         return this;
     }
 
     /**
-     * Replaces the log in the subdirectory {@code log}. With this and {@link #snapshots}, no directory is needed. A
-     * directory refuses another log than it has had: move the data with {@link RaftServer#storesIn}.
+     * Replaces the log in the subdirectory {@code log}. With this and {@link #snapshots}, no directory is needed. The
+     * server refuses to start if its directory was used with a different log: migrate the data first, see
+     * {@link RaftServer#storesIn}.
      */
     public RaftServerBuilder log(LogStore value) {
         return with(Settings.LOG, value);
@@ -174,14 +182,17 @@ public final class RaftServerBuilder {
         return with(Settings.TRANSPORT, value);
     }
 
-    /** Replaces the rules for joining that follow from the tokens. An added member may then connect at any time. */
+    /**
+     * Replaces the default, token-based rules for which nodes may join. A member that was added then has no deadline
+     * for its first connection.
+     */
     public RaftServerBuilder admission(Admission value) {
         return with(Settings.ADMISSION, value);
     }
 
     /**
-     * The limits and timeouts of the node; default {@link RaftConfig#DEFAULTS}. Where {@code value} has the default, a
-     * value that was {@linkplain #set set by name} stays.
+     * The limits and timeouts of the node; default {@link RaftConfig#DEFAULTS}. A setting that was {@linkplain #set set
+     * by name} is kept if {@code value} leaves that setting at its default.
      */
     public RaftServerBuilder config(RaftConfig value) {
         given.config(value);
@@ -198,8 +209,9 @@ public final class RaftServerBuilder {
     }
 
     /**
-     * Sets what only the builder of a node has, such as its snapshot policy, event loops or application version.
-     * Listeners are added to those of this builder. For its other parts, this builder decides, and logs a warning.
+     * Customizes the node's builder, for options that this builder lacks, such as the snapshot policy, event loops or
+     * application version. Listeners of both builders are combined. For any other option that both have, this builder
+     * wins and a warning is logged.
      */
     public RaftServerBuilder node(Consumer<RaftNodeBuilder> settings) {
         settings.accept(given.node());
@@ -220,8 +232,8 @@ public final class RaftServerBuilder {
     }
 
     /**
-     * Changes the options of the client port, which the server derives from its TLS. Tokens that you set here are
-     * added to those of the files, and protect HTTP and joining too.
+     * Changes the options of the client port, which the server derives from its TLS settings. Tokens that you set here
+     * are added to those in the token files, and protect HTTP and joining too.
      */
     public RaftServerBuilder clientOptions(UnaryOperator<ClientPortOptions> change) {
         given.changeClientOptions(change);
@@ -240,8 +252,9 @@ public final class RaftServerBuilder {
     }
 
     /**
-     * The application's routes, which answer all paths that the server does not have, and need the role read for
-     * {@code GET}, and otherwise write. On a host, each group has its own below {@code /groups/NAME}.
+     * The application's HTTP routes, which handle every path that is not built into the server. {@code GET} needs read
+     * permission, and other methods need write permission. On a host, each group has its own routes below
+     * {@code /groups/NAME}.
      *
      * @param create gets the node once it has started
      */
@@ -249,7 +262,10 @@ public final class RaftServerBuilder {
         return with(Settings.ROUTES, create);
     }
 
-    /** Like {@link #routes}, for the paths of a host outside {@code /groups}, such as those with a key. */
+    /**
+     * Like {@link #routes}, for the paths of a host outside {@code /groups}, such as routes that choose the group by a
+     * key.
+     */
     public RaftServerBuilder hostRoutes(Function<RaftHost, RequestHandler> create) {
         return with(Settings.HOST_ROUTES, create);
     }
@@ -265,7 +281,8 @@ public final class RaftServerBuilder {
     }
 
     /**
-     * The tokens that allow all requests, and joining. The file has one token a line, and is read again every second.
+     * The file of administrator tokens, which allow all requests and let nodes join. The file has one token per line,
+     * and is reloaded every second.
      */
     public RaftServerBuilder adminTokenFile(Path file) {
         return with(Settings.ADMIN_TOKEN_FILE, file);
@@ -277,8 +294,8 @@ public final class RaftServerBuilder {
     }
 
     /**
-     * Changes any setting of docs/reference/SETTINGS.md: {@code set("electionTimeout", "3s")}. Case, dashes, dots and underscores
-     * in the name do not matter.
+     * Changes any setting of docs/reference/SETTINGS.md: {@code set("electionTimeout", "3s")}. Case, dashes, dots and
+     * underscores in the name do not matter.
      *
      * @throws IllegalArgumentException if there is no such setting, or the value is malformed
      */
@@ -311,7 +328,7 @@ public final class RaftServerBuilder {
     }
 
     /**
-     * For a program with its own format of configuration: how messages write the name of a setting.
+     * Sets how messages spell the names of settings, for a program with its own configuration format.
      *
      * @param names turns a name such as {@code tlsCert} into what the user has to type
      */
@@ -342,13 +359,13 @@ public final class RaftServerBuilder {
     }
 
     /**
-     * Fills the empty stores of this server with a backup, whichever they are, and closes them. Then start the server
-     * with a new builder and the same settings. With several {@link #members}, restore the same file on each. For a
-     * host, see {@link Backups}.
+     * Restores a backup into this server's empty stores, default or custom, and closes them. Then start the server with
+     * a new builder and the same settings. With several {@link #members}, restore the same file on each. For a host,
+     * see {@link Backups}.
      *
      * @return the first snapshot of the new cluster
      * @throws IllegalArgumentException if a setting is wrong, or the server joins, hosts groups or is in memory
-     * @throws IOException if the backup is damaged, or the stores have data or cannot be written. No server starts in
+     * @throws IOException if the backup is corrupt, or the stores have data or cannot be written. No server starts in
      *     the directory until a restore has succeeded; empty your own stores before you repeat it
      */
     public Snapshot restore(Path file, Backups.Progress progress) throws IOException {

@@ -45,7 +45,7 @@ final class Security implements RiskSource {
     /** Whether the client port has tokens of its own, as before 0.4.0. */
     private final boolean isPortSeparate;
 
-    /** Refuses HTTP that would be open to other machines. */
+    /** Builds the access policy. Fails if HTTP would be exposed to other machines without protection. */
     Security(ServerSpec spec) {
         this.spec = spec;
         this.settings = spec.security();
@@ -102,7 +102,7 @@ final class Security implements RiskSource {
         return isPortSeparate ? settings.clientPort() : policy.applyTo(settings.clientPort());
     }
 
-    /** The rules for nodes that ask to join: the application's, or those of the tokens of the moment. */
+    /** The admission rules for joining nodes: the application's if it has any, or else based on the current tokens. */
     Admission admission(Predicate<NodeId> isRemoved) {
         return new Admission() {
             @Override
@@ -134,7 +134,10 @@ final class Security implements RiskSource {
         };
     }
 
-    /** Without spares, a leader removes only observers. An administrator has removed any other, and that must last. */
+    /**
+     * Whether a removed node may rejoin by itself. Without spares, a leader automatically removes only observers. Any
+     * other member was removed by an administrator, and must stay removed.
+     */
     private boolean mayRejoin(Suffrage wanted) {
         return settings.has(Settings.REJOIN) && (settings.hasSpares() || wanted == Suffrage.OBSERVER);
     }
@@ -158,7 +161,7 @@ final class Security implements RiskSource {
                 .flatMap(role -> policy.tokensOf(role).stream())
                 .map(TokenFile::digest)
                 .toList();
-        if (settings.has(Settings.OPEN_JOIN)) { // the tokens still prove this node to members that ask for one
+        if (settings.has(Settings.OPEN_JOIN)) { // this node still presents its tokens to members that require one
             return new JoinRules(digests, false, false, true);
         }
         boolean isAnnouncedOnly = settings.has(Settings.ANNOUNCED_ONLY);

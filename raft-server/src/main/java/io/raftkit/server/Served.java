@@ -17,15 +17,15 @@ import org.jspecify.annotations.Nullable;
 
 /** What a server runs: one node, or a host of groups. {@link #close} closes it and releases its directory. */
 sealed interface Served extends AutoCloseable permits ServedNode, ServedHost {
-    /** Such as {@code node n1}. */
+    /** The name for messages, such as {@code node n1}. */
     String name();
 
     Transport transport();
 
-    /** Recovers the data, and listens for other nodes. The methods below that serve need this first. */
+    /** Recovers the stored data and listens for other nodes. Must be called before requests are served. */
     void start();
 
-    /** Begins to measure; {@code application} is null for a registry of the server's own. */
+    /** Registers the metrics. If {@code application} is null, the server creates its own registry. */
     ServerMetrics measure(@Nullable MeterRegistry application);
 
     ClientPort openClients(String address, ClientPortOptions options);
@@ -44,12 +44,12 @@ sealed interface Served extends AutoCloseable permits ServedNode, ServedHost {
     /** See {@link RaftServer#waitsForOthers}. */
     boolean waitsForOthers();
 
-    /** Completes after a failure that only a restart of the server mends. */
+    /** Completes after a failure that requires a restart of the server. */
     CompletableFuture<?> failed();
 
     Optional<Throwable> failure();
 
-    /** Hands leadership over, so that the clients that were sent away find a leader that stays. */
+    /** Transfers leadership before shutdown, so that redirected clients find a leader that keeps running. */
     void handOver();
 
     /** Closes the nodes, which fails their pending requests, but keeps the directory locked. */

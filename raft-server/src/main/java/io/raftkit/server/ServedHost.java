@@ -71,7 +71,7 @@ final class ServedHost implements Served {
     private volatile @Nullable Running running;
     private volatile @Nullable HostMetrics metrics;
 
-    /** Until the host takes it over. */
+    /** Whether this object must close the transport. False once the transport is handed to the host. */
     private volatile boolean ownsTransport = true;
 
     /** Locks the directory. If that fails, nothing stays open. */
@@ -147,7 +147,10 @@ final class ServedHost implements Served {
         health.catchUpOn(timer);
     }
 
-    /** Runs {@code host(..)} once: at the start, or before if unknown files may be those of its log. */
+    /**
+     * Applies the application's {@code host(..)} callback, only once. This happens at startup, or earlier if the
+     * directory contains unknown files, which may belong to a custom log.
+     */
     private synchronized RaftHostBuilder givenBuilder() {
         if (given == null) {
             given = RaftHost.builder();
@@ -160,7 +163,7 @@ final class ServedHost implements Served {
         return given;
     }
 
-    /** The application's parts replace those of the server. */
+    /** Adds the server's default log and limits, unless the application has set its own. */
     private RaftHostBuilder withStoresAndLimits() {
         RaftHostBuilder builder = givenBuilder();
 
@@ -218,7 +221,7 @@ final class ServedHost implements Served {
 
     @Override
     public ClientPort openClients(String address, ClientPortOptions options) {
-        // A drained host has no peers after a restart, and must still lead its clients to the others.
+        // A drained host has no peers after a restart, and must still direct clients to the other hosts.
         List<Endpoint> others = plan.file() == null
                 ? List.of()
                 : plan.file().nodes().stream()

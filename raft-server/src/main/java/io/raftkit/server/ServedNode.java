@@ -240,8 +240,8 @@ final class ServedNode implements Served {
     }
 
     /**
-     * See {@link RaftServer#waitsForOthers}. A node that has lost its data waits only until it has met all others: a
-     * rolling restart that went on would take the data of the next one.
+     * See {@link RaftServer#waitsForOthers}. A node that has lost its data no longer counts as waiting once it has been
+     * connected to all other members. Otherwise a rolling restart would continue, and wipe the next node too.
      */
     private boolean lacksLeaderAndMembers() {
         NodeHealth health = node.health();

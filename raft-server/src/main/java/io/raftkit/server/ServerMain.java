@@ -9,7 +9,7 @@ import io.raftkit.server.settings.TextSources;
 import io.raftkit.server.setup.ErrorText;
 import java.util.List;
 
-/** Runs a server as a program. No other class of a library prints, or ends the JVM. */
+/** Runs a server as a program. This is the only library class that prints to the console or exits the JVM. */
 final class ServerMain {
     private ServerMain() {}
 

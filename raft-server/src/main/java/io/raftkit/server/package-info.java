@@ -1,4 +1,4 @@
-/** A whole server around a state machine: begin with {@link io.raftkit.server.RaftServer}. */
+/** A complete server around a state machine. Start with {@link io.raftkit.server.RaftServer}. */
 @NullMarked
 package io.raftkit.server;
 
