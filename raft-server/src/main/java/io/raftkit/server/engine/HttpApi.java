@@ -45,7 +45,7 @@ public final class HttpApi implements AutoCloseable {
     private static final int MAX_CHUNK_BYTES = 8 << 10;
     private static final int CLOSE_SECONDS = 5;
 
-    /** A client may just be sending a request, so a stop closes its connection only after this much silence. */
+    /** At shutdown, a connection is closed only after this much silence, because a request may be on its way. */
     private static final int QUIET_MILLIS = 250;
 
     private final EventLoopGroup group =

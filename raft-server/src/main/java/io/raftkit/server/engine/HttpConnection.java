@@ -88,7 +88,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     /** The kind of wait that this connection is in; null while the server processes a request. */
     private @Nullable ClientWaits wait;
 
-    /** The place of the latest request that was passed to a route. */
+    /** The concurrency slot of the latest request that was passed to a route. */
     private PendingRequests.@Nullable Place place;
 
     /** The remaining parts of the response body; null if there are none. */

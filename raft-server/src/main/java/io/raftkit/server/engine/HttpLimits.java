@@ -31,7 +31,7 @@ final class HttpLimits {
     /** Requests that wait for their route. */
     final PendingRequests pending;
 
-    /** Whether the server stops, so that each answer is the last one of its connection. */
+    /** Whether the server is stopping, so that each answer is the last one of its connection. */
     boolean isStopping;
 
     /** @param clock in nanoseconds */

@@ -30,7 +30,7 @@ public final class HttpRules {
 
     private HttpRules() {}
 
-    /** The routes with these rules, for another web server. That server drops the body of the answer to a HEAD. */
+    /** Wraps routes in these rules, for an external web server. That server must drop the body of a HEAD response. */
     public static RequestHandler around(RequestHandler routes) {
         return new RequestHandler() {
             @Override
@@ -66,7 +66,7 @@ public final class HttpRules {
                 encoded.append(c);
             }
         }
-        // Without a host in front, the first segment of "//a/b" would be taken for one.
+        // Without a host in front, the first segment of "//a/b" would be parsed as the host.
         return new URI(target.startsWith("//") ? "//host" + encoded : encoded.toString());
     }
 
@@ -78,7 +78,10 @@ public final class HttpRules {
                 : Optional.empty();
     }
 
-    /** The answer of a route after the conditions of a {@code GET} (§13.2), and with {@code HEAD} among its methods. */
+    /**
+     * Post-processes a route's response: evaluates a conditional {@code GET} (§13.2), and adds {@code HEAD} to the
+     * {@code Allow} header.
+     */
     static HttpResponse applied(HttpRequest request, HttpResponse response) {
         if (!isWellFormed(response)) {
             discard(response);
@@ -99,7 +102,7 @@ public final class HttpRules {
         String tag = tagOf(response);
         if (match != null && !match.equals("*") && tags(match).noneMatch(each -> isStrongMatch(each, tag))) {
             discard(response);
-            return HttpResponse.problem(HttpResponse.PRECONDITION_FAILED, "If-Match does not name the present ETag");
+            return HttpResponse.problem(HttpResponse.PRECONDITION_FAILED, "If-Match does not match the current ETag");
         }
         if (noneMatch != null && (noneMatch.equals("*") || tags(noneMatch).anyMatch(each -> isWeakMatch(each, tag)))) {
             discard(response);
@@ -110,7 +113,9 @@ public final class HttpRules {
         return response;
     }
 
-    /** Netty refuses other responses (§5.1, §5.5, §15) by an exception, which would leave the client without any. */
+    /**
+     * Validates status and headers (§5.1, §5.5, §15). Netty throws on invalid ones, and would then send no response.
+     */
     private static boolean isWellFormed(HttpResponse response) {
         for (Map.Entry<String, String> header : response.headers().entrySet()) {
             if (!isFieldName(header.getKey()) || !isFieldValue(header.getValue())) {
@@ -120,7 +125,7 @@ public final class HttpRules {
         return response.status() >= HttpResponse.OK;
     }
 
-    // Loops, because regular expressions take a twelfth of the HTTP thread's time.
+    // Uses a loop, because regular expressions here cost a twelfth of the HTTP thread's time.
     private static boolean isFieldName(String name) {
         for (int i = 0; i < name.length(); i++) {
             char c = name.charAt(i);

@@ -9,7 +9,7 @@ import io.raftkit.transport.netty.tls.TlsSecurity;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Starts TLS on a connection. A client that speaks plain HTTP gets an answer that it can show, and nothing else. */
+/** Starts TLS on a connection. A client that speaks plain HTTP gets only a readable error response. */
 final class HttpsDetector extends ByteToMessageDecoder {
     private static final byte HANDSHAKE_RECORD = 22;
     private static final String REASON = OtherServers.NEEDS_HTTPS;
@@ -31,7 +31,7 @@ final class HttpsDetector extends ByteToMessageDecoder {
             return;
         }
         received.skipBytes(received.readableBytes());
-        if (!isRefused) { // the client closes, or the limit for silent connections does
+        if (!isRefused) { // the client or the idle timeout closes the connection
             isRefused = true;
             var unused = ctx.writeAndFlush(Unpooled.copiedBuffer(REFUSAL, StandardCharsets.US_ASCII));
         }

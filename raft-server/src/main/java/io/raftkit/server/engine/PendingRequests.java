@@ -11,11 +11,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The limited places of requests that wait for their route. Used on the event loop.
+ * Limits the number of requests in progress: each holds a slot, a {@link Place}. Used on the event loop.
  *
- * <p>A route may wait without end, so a place is also released when the client disconnects. The server does not notice
- * that if the client's machine has vanished, or if reading is paused behind pipelined requests. So when all places are
- * taken, a new request evicts one that has waited for long.
+ * <p>A route may wait forever, so a slot is also released when the client disconnects. The server does not notice that
+ * if the client's machine has vanished, or if reading is paused behind pipelined requests. So when all slots are taken,
+ * a new request evicts one that has waited for a long time.
  *
  * <p>The future of a route is never cancelled: requests may share it, and its last stage would not run.
  */
@@ -39,7 +39,7 @@ final class PendingRequests {
         this.clock = clock;
     }
 
-    /** Takes a place, if there is one. {@code client} gets at most one response. */
+    /** Takes a slot, if one is free or can be evicted. {@code client} gets at most one response. */
     Optional<Place> admit(Consumer<HttpResponse> client) {
         long now = clock.getAsLong();
         Place oldest = taken.size() < limit ? null : taken.iterator().next();
@@ -55,11 +55,11 @@ final class PendingRequests {
         return Optional.of(place);
     }
 
-    /** The place of one request. */
+    /** The slot of one request. */
     final class Place {
         private final long since;
 
-        /** Leaves if the client gets no response of the route. */
+        /** Cancels the route's queued queries if the client disconnects or the request is evicted. */
         final CancellationScope caller = new CancellationScope();
 
         /** Null once released, so that a route that still waits does not retain the connection. */
@@ -70,7 +70,7 @@ final class PendingRequests {
             this.since = since;
         }
 
-        /** Passes the response to the client, or discards it if the place was released. */
+        /** Passes the response to the client, or discards it if the slot was released. */
         void answer(HttpResponse response) {
             Consumer<HttpResponse> waiting = client;
             client = null;
@@ -82,7 +82,7 @@ final class PendingRequests {
             }
         }
 
-        /** Frees the place. Further calls do nothing. */
+        /** Frees the slot. Further calls do nothing. */
         void release() {
             client = null;
             if (taken.remove(this)) {
