@@ -31,7 +31,7 @@ final class Census {
     /** The number of troubled replicas, by the name of their cause. */
     final Map<String, Integer> causes = new TreeMap<>();
 
-    /** The least of all groups; empty if no replica can tell. */
+    /** The minimum over all groups; empty if no replica knows its value. */
     final OptionalInt toleratedFailures;
 
     final long takenAt;
@@ -50,7 +50,7 @@ final class Census {
     int degraded;
     long applied;
 
-    /** A replica counts as one part of its connected members, so that the shares of all hosts count each group once. */
+    /** Each replica counts as 1 / (connected members), so that the sum over all hosts counts each group once. */
     double shareOfGroups;
 
     double shareOfDegraded;

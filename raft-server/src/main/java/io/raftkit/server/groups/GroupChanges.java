@@ -49,7 +49,7 @@ record GroupChanges(HostView view, OtherServers others, HostOperations operation
                 : done(new WholeGroups(self(), hosts(request)).create(group, members), ids);
     }
 
-    /** {@code DELETE /groups/NAME}, which stands for the members that this replica knows. */
+    /** {@code DELETE /groups/NAME}: removes the group from all members that this replica knows. */
     CompletableFuture<HttpResponse> remove(GroupId group, HttpRequest request) {
         if (Input.query(request, LOCAL).flag(LOCAL)) {
             return done(operations.remove(group), List.of(self()));

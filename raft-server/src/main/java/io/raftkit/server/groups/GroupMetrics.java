@@ -8,8 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The meters of single groups. A group has them from the first request for them, until its node is closed or others
- * take its place: they need more heap than an idle group itself.
+ * Per-group meters. They need more heap than an idle group itself, so they are created on first request, and dropped
+ * when the group's node closes or they become the least recently used.
  */
 final class GroupMetrics {
     private static final int MAX_GROUPS = 32;

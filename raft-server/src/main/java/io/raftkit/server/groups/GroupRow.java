@@ -59,7 +59,7 @@ record GroupRow(
         return health.cause() != Cause.NONE;
     }
 
-    /** Whether the group is healthy, but has fewer failures to spare than it should. */
+    /** Whether the replica is healthy, but is disconnected from some members. */
     boolean isDegraded() {
         return !isTroubled() && !missing().isEmpty();
     }

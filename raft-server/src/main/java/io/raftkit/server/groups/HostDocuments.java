@@ -109,7 +109,7 @@ record HostDocuments(HostView view, HostHealth health, HostOperations operations
                 : Optional.empty();
     }
 
-    /** {@code GET /groups}: by name, so that a page begins at the right group whatever has changed since the last. */
+    /** {@code GET /groups}. Paginates by name, so that a page starts at the right group even if groups have changed. */
     HttpResponse list(HttpRequest request) {
         Input query = Input.query(request, "after", "limit", "trouble", "find");
         long limit = query.number("limit", 1, MAX_LIMIT, DEFAULT_LIMIT);
@@ -138,7 +138,7 @@ record HostDocuments(HostView view, HostHealth health, HostOperations operations
         return json(Map.of("hosts", ids));
     }
 
-    /** {@code GET /ui/hosts?verdict}: that of the weakest group. */
+    /** {@code GET /ui/hosts?verdict}: the verdict of the weakest group. */
     CompletableFuture<HttpResponse> verdict(HttpRequest request) {
         return VerdictDocument.askAll(List.copyOf(view.others().keySet()), id -> facts(id, request))
                 .thenApply(answers -> {

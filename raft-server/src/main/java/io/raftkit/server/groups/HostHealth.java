@@ -20,9 +20,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Answers the probes of a host. The failure of one group does not decide them: a restart of the host, or its removal
- * from a load balancer, would hurt all the others. A release that cannot run a group does, because a rolling update
- * would stop every replica of that group. The answers need no token, so they name no group.
+ * Answers the health probes of a host. One failed group does not fail a probe, because restarting the host or removing
+ * it from a load balancer would hurt all other groups. A release that cannot run a group does fail readiness, because a
+ * rolling update would stop every replica of that group. Probes need no token, so the answers contain no group names.
  *
  * <ul>
  *   <li>{@code /health/live}: the parts that all groups share work;
@@ -34,7 +34,7 @@ import java.util.stream.Collectors;
 public final class HostHealth {
     private static final long CHECK_MILLIS = 200;
 
-    /** Waiting does not help a group with one of these. */
+    /** Problems that waiting does not fix, so readiness does not wait for a group that has one. */
     private static final Set<Cause> LASTING = EnumSet.of(
             Cause.STOPPED,
             Cause.REMOVED,
@@ -57,7 +57,10 @@ public final class HostHealth {
         view.host().nodes().values().forEach(node -> starting.put(node, completedFuture(0L)));
     }
 
-    /** Reads each group once, as soon as it has a leader and is awake anyway. Uses the timer only until then. */
+    /**
+     * Confirms with one linearizable read per group that the group has caught up. The read is sent as soon as the group
+     * has a leader, before it becomes quiescent. The timer stops when no group is left.
+     */
     public void catchUpOn(ScheduledExecutorService timer) {
         starting.forEach((node, read) -> {
             NodeHealth health = node.health();
@@ -102,8 +105,9 @@ public final class HostHealth {
         int left = starting.size(); // first: a group may learn of a later version while it catches up
         int incompatible = view.host().incompatible().size();
         if (incompatible > 0) {
-            return unavailable("cannot run " + incompatible + " of its groups with this release: start the release"
-                    + " that they use, and change no further host. See GET /groups?trouble=true");
+            return unavailable("cannot run " + incompatible
+                    + " of its groups with this release: start the release that they use, and pause the "
+                    + "rollout. See GET /groups?trouble=true");
         }
         if (left > 0) {
             return unavailable("has started, and " + left + " of its groups have not caught up yet");

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What a server knows about its host and the other hosts. From any thread. */
 public final class HostView implements HostListener {
-    /** However many probes and pages ask, the groups are counted at most once in this time, and only on request. */
+    /** How long a census is cached, so that frequent probes do not each scan all groups. */
     private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final RaftHost host;
@@ -64,7 +64,7 @@ public final class HostView implements HostListener {
         changed();
     }
 
-    /** Lets the next request count again. */
+    /** Invalidates the cached census. */
     public void changed() {
         latest = null;
     }
@@ -101,7 +101,7 @@ public final class HostView implements HostListener {
         return host.isStored(group);
     }
 
-    /** The answer to a request for a group without a node. */
+    /** The response to a request for a group that is absent or not running. */
     HttpResponse absent(GroupId group) {
         return CodedResponses.of(HostOperations.absent(host, group));
     }

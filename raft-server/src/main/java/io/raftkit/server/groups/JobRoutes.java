@@ -17,13 +17,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Surveys and steps. Other hosts may serve HTTP only to their own machines, so this one asks them at their client ports,
- * with the token of the request.
+ * The routes that jobs use to survey hosts and run steps. Other hosts may serve HTTP only to their own machines, so
+ * this host asks them at their client ports, with the token of the request.
  */
 final class JobRoutes {
     private static final String FACTS = "facts";
 
-    /** The outcome of a step that ends between two requests waits this long for the next. */
+    /** If a step finishes between two polls, its outcome is kept this long for the next poll. */
     private static final Executor FORGETTING = CompletableFuture.delayedExecutor(1, TimeUnit.MINUTES);
 
     private record Attempt(String name, NodeId host, Step step) {}
