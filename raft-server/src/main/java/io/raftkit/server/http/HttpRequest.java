@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A request of a client.
  *
- * @param method for instance {@code GET}, which also stands for {@code HEAD}
+ * @param method for instance {@code GET}; a {@code HEAD} request also arrives as {@code GET}
  * @param rawPath percent-encoded, with the leading slash
  * @param rawQuery the part after a question mark, null if there is none
  * @param headers by their names, which are turned to lower case; if one was sent several times, the values are

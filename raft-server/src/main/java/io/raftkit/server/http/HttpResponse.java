@@ -74,7 +74,7 @@ public record HttpResponse(
         return new HttpResponse(OK, Map.of(CONTENT_TYPE, "application/json"), Bytes.wrap(document));
     }
 
-    /** This response with another header. */
+    /** Returns a copy of this response with the header added or replaced. */
     public HttpResponse with(String header, String value) {
         Map<String, String> all = new HashMap<>(headers);
         all.put(header, value);
