@@ -31,7 +31,7 @@ public final class CodedResponses {
         return HttpResponse.problem(status(code), line).with(FailureCode.HEADER, code.label());
     }
 
-    /** The response to an operation of a host. Whatever has failed, the host says what was done and how to go on. */
+    /** The response to a failed host operation. The failure's message says what was done and how to continue. */
     public static HttpResponse of(Throwable failure) {
         FailureCode code = FailureCode.of(failure);
         return code == FailureCode.FAILED

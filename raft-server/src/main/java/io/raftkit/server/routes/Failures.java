@@ -49,7 +49,7 @@ public final class Failures {
         }
     }
 
-    /** A route can fail before or after its write. Only a failure that concerns the result says which. */
+    /** Adds whether a write took effect. That is unknown, unless the failure is a lost or oversized result. */
     private static HttpResponse ofRoute(Throwable failure) {
         Throwable cause = causeOf(failure);
         HttpResponse response = response(cause);

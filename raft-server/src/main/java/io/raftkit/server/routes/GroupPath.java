@@ -7,7 +7,7 @@ import java.util.Set;
 /**
  * A path below {@code /groups/} on a host. Authorization and routing both read it here, so that they agree.
  *
- * @param name as it was sent, which may be no name of a group
+ * @param name as it was sent, which may not be a valid group name
  * @param rest empty for the group itself, otherwise with the leading slash
  */
 public record GroupPath(String name, String rest) {

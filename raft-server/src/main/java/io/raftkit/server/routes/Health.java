@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  * </ul>
  */
 public final class Health {
-    /** A node counts as ready after so many election timeouts without a leader. An election takes a few at most. */
+    /** A node counts as ready after this many election timeouts without a leader. An election takes a few at most. */
     private static final int MAX_TIMEOUTS_WITHOUT_LEADER = 10;
 
     /** All paths of probes begin with this. */

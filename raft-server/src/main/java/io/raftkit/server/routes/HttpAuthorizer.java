@@ -18,8 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds HTTP requests against the {@link AccessPolicy}, by their bearer tokens (RFC 6750). A request that needs no token
- * must not come from a web page of another site.
+ * Checks HTTP requests against the {@link AccessPolicy}, by their bearer tokens (RFC 6750). A request that needs no
+ * token must not come from a web page of another site.
  */
 public final class HttpAuthorizer {
     private static final String SCHEME = "bearer ";
@@ -77,7 +77,7 @@ public final class HttpAuthorizer {
         }
         Optional<HttpResponse> refusal =
                 needsNoToken(request, needed) ? ofWebPage(request) : Optional.of(lacking(request, role, needed));
-        // The paths of the application may contain its keys and values.
+        // Do not log application paths, which may contain keys and values.
         String what =
                 needed == Role.READ || needed == Role.WRITE ? "a request to " + needed.word() : request.toString();
         refusal.ifPresent(answer -> policy.audit().refused(what, role, from, outcome(answer)));
@@ -124,7 +124,7 @@ public final class HttpAuthorizer {
                 || (needed == Role.ADMINISTER && options.isAdminOpen && canBeOpened(request));
     }
 
-    /** Backups stay closed, because they contain all data. */
+    /** Whether {@code openAdmin} can allow this request without a token. Never for backups, which contain all data. */
     private boolean canBeOpened(HttpRequest request) {
         return isOnLoopback
                 && policy.tokensOf(Role.ADMINISTER).isEmpty()

@@ -8,7 +8,7 @@ import io.raftkit.server.http.RequestHandler;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Passes a readmission on to the leader's server, which alone knows the new incarnation.
+ * Forwards a readmission to the leader's server, which alone knows the new incarnation.
  *
  * @param next answers the requests
  */

@@ -33,7 +33,7 @@ public final class NodeEvents implements NodeListener {
                     + " To add it again, start it with an empty data directory and {join}";
     private static final String DISK_FULL = "the disk of the log is full: while this node leads, it refuses writes";
 
-    /** The texts that differ between a lone node and a group of a host. */
+    /** The texts that differ between a standalone node and a group of a host. */
     private record Advice(String removed, String listsDiffer, Function<Configuration, String> howToJoin) {}
 
     private final NodeId self;
@@ -80,7 +80,7 @@ public final class NodeEvents implements NodeListener {
         });
     }
 
-    /** Passes each configuration on. Call it before the node starts. */
+    /** Forwards each new configuration to {@code target}. Call this before the node starts. */
     public void announceTo(Announcements target) {
         announcements = target;
     }

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
-/** Assembles the routes of a node: once for a lone one, and for each request to a group of a host. */
+/** Assembles the routes of a node: once for a standalone node, and for each request to a group of a host. */
 public final class NodeRoutes {
     /** A change of members may take longer, but many clients wait only 10 s for an answer. */
     private static final Duration CHANGE_LIMIT = Duration.ofSeconds(8);

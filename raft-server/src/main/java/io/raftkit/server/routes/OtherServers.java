@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * Forwards requests to other servers, at the HTTP addresses in the cluster file or those that they advertise when they
  * connect. A request is forwarded only once: the other server answers or refuses it.
  *
- * <p>A server without HTTPS uses it for those that demand it. A server with HTTPS never sends a token in the clear.
+ * <p>A server that serves plain HTTP still uses HTTPS to reach servers that require it. A server with HTTPS never sends
+ * a token in the clear.
  */
 public final class OtherServers {
     /** How an HTTPS port refuses plain HTTP, without reading the request. */
@@ -76,7 +77,7 @@ public final class OtherServers {
         this.prefix = prefix;
     }
 
-    /** The same servers, for requests whose path lacks its beginning: that of a group. */
+    /** A view of the same servers that prefixes each forwarded path with {@code path}, the path of a group. */
     public OtherServers below(String path) {
         return new OtherServers(addresses, advertised, clients, path);
     }
@@ -100,7 +101,7 @@ public final class OtherServers {
         }
     }
 
-    /** Created for the first request, because it has a thread. */
+    /** Creates its HTTP client only on first use, because the client starts a thread. */
     private static final class LazyClient {
         private final @Nullable HttpsTrust https;
         private @Nullable HttpClient client;
@@ -109,7 +110,7 @@ public final class OtherServers {
             this.https = https;
         }
 
-        /** The beginning of the URLs of a server, whose certificate must then name it. */
+        /** The base URL of a server. With HTTPS, also requires the server's certificate to contain its node id. */
         String origin(NodeId server, HostPort address) {
             if (https == null) {
                 return "http://" + address;

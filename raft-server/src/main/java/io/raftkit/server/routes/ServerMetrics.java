@@ -39,7 +39,10 @@ public final class ServerMetrics implements AutoCloseable {
         this.registry = registry;
     }
 
-    /** raft-coordination leaves it out, because Spring Boot exports all metrics when it finds this class. */
+    /**
+     * Whether the Prometheus registry is on the class path. raft-coordination excludes it, because Spring Boot exports
+     * all metrics when it finds this class.
+     */
     private static boolean hasPrometheus() {
         try {
             Class.forName(

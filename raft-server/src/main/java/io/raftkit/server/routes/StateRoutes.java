@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * {@code POST /members/{id}/rebuild[/{source}]} and {@code /members/{id}/accept}, passed on to that member's server.
+ * {@code POST /members/{id}/rebuild[/{source}]} and {@code /members/{id}/accept}, forwarded to that member's server.
  *
  * @param next answers all other paths
  */
@@ -36,11 +36,11 @@ record StateRoutes(RaftNode node, OtherServers others, RequestHandler next) impl
                 .thenCompose(member -> Optional.of(member)
                         .filter(id -> !id.equals(node.id()))
                         .flatMap(id -> others.passOn(id, request))
-                        .orElseGet(() -> mend(member, path)))
+                        .orElseGet(() -> repair(member, path)))
                 .exceptionally(CodedResponses::ofChange);
     }
 
-    private CompletableFuture<HttpResponse> mend(NodeId member, Matcher path) {
+    private CompletableFuture<HttpResponse> repair(NodeId member, Matcher path) {
         NodeId source = path.group(3) == null ? null : NodeId.of(path.group(3));
         StateRepairs repairs = new StateRepairs(node);
         return (path.group(2).equals("accept") ? repairs.accept(member) : repairs.rebuild(member, source))

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class StatusDocument {
     private StatusDocument() {}
 
-    /** The version of RaftKit, the cluster's id (null before it has begun), and the levels in force and supported. */
+    /** The RaftKit version, the cluster id (null before bootstrap), and the active and supported levels. */
     public static Map<String, @Nullable Object> versions(Configuration configuration, RaftNode node) {
         Levels supported = node.supportedLevels();
         ClusterId cluster = configuration.clusterId();
