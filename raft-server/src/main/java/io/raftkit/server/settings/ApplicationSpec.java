@@ -36,7 +36,7 @@ public record ApplicationSpec(
     /** One state machine, or many. */
     public sealed interface Runs {}
 
-    /** A lone node. It has either {@code onHeap} or {@code onDisk}. */
+    /** A standalone node. It has either {@code onHeap} or {@code onDisk}. */
     public record Lone(
             RaftNodeBuilder builder,
             @Nullable StateMachine onHeap,
@@ -58,7 +58,7 @@ public record ApplicationSpec(
             implements Runs {}
 
     static ApplicationSpec of(GivenSettings given) {
-        // The builder of a lone node has these already.
+        // For a standalone node, GivenSettings has already applied these to the node's builder.
         GroupId name = given.get(Settings.GROUP);
         Optional<Duration> linger = given.find(Settings.LINGER);
         Optional<Integer> features = given.find(Settings.NEWEST_FEATURES);

@@ -21,13 +21,13 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the user has set so far. Of two values for one setting, the later one counts.
+ * The settings that the user has given so far. If a setting is given twice, the later value wins.
  *
- * <p>It notes which settings {@link ServerSpec} reads, and reports the others as having no effect. So read a setting
- * only where it has one.
+ * <p>This class tracks which settings {@link ServerSpec} reads, and warns that all others have no effect. So read a
+ * setting only where it really takes effect.
  */
 public final class GivenSettings {
-    /** A setting, and those that give the same thing in another way. */
+    /** For each setting, the alternative settings that it overrides. */
     private static final Map<Setting<?>, List<Setting<?>>> REPLACES = Map.of(
             Settings.MEMBERS, List.of(Settings.CLUSTER_FILE),
             Settings.CLUSTER_FILE, List.of(Settings.MEMBERS),
@@ -57,7 +57,10 @@ public final class GivenSettings {
         put(setting, setting.parser().apply(text));
     }
 
-    /** Code can set these too, in {@code node(..)} or {@code clientOptions(..)}, so they apply in the order of the calls. */
+    /**
+     * Applies a setting immediately if {@code node(..)} or {@code clientOptions(..)} can set it too, so that the later
+     * call wins.
+     */
     private void passOn(Setting<?> setting, Object value) {
         if (setting.equals(Settings.GROUP)) {
             node.group((GroupId) value);
@@ -94,8 +97,8 @@ public final class GivenSettings {
     }
 
     /**
-     * Sets all limits and timeouts. A default in {@code config} is no choice, so it leaves a value that was set by
-     * name, unless that contradicts the rest of {@code config}.
+     * Sets all limits and timeouts. Where {@code config} has the default, a value that was set by name is kept, unless
+     * the combination is invalid.
      */
     public void config(RaftConfig config) {
         put(Settings.CONFIG, config);
@@ -119,7 +122,7 @@ public final class GivenSettings {
         }
     }
 
-    /** The builder of a lone node. */
+    /** The builder of a standalone node. */
     public RaftNodeBuilder node() {
         return node;
     }
@@ -142,7 +145,7 @@ public final class GivenSettings {
         return peek(setting).or(() -> Optional.ofNullable(setting.initial()));
     }
 
-    /** Takes back the reading of a setting that has turned out to have no effect. */
+    /** Marks a setting as unread again, so that it is reported as having no effect. */
     void discard(String name) {
         read.removeIf(setting -> setting.name().equals(name));
     }
@@ -161,7 +164,7 @@ public final class GivenSettings {
         return Optional.ofNullable((T) values.get(setting));
     }
 
-    /** The settings that were given in vain. */
+    /** A warning for each given setting that was overridden or never read. */
     List<Explanation> withoutEffect() {
         List<Explanation> lines = new ArrayList<>();
         replaced.forEach(setting -> lines.add(Explanation.of("{} is replaced by a later setting", setting.named())));

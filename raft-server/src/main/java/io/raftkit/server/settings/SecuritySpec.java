@@ -27,12 +27,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The certificates and tokens of a server, and the settings that lift its rules.
+ * The certificates and tokens of a server, and the settings that relax its access rules.
  *
  * @param clientPort with the tokens that are given in code
  * @param admission the application's rules for joining; null for those that follow from the tokens
  * @param switches the flags about access that are on
- * @param hasSpares whether the leader may take the vote of a first member, and then remove it
+ * @param hasSpares whether the leader may demote an initial member, and then remove it
  */
 public record SecuritySpec(
         PeerSecurity peers,
@@ -115,7 +115,7 @@ public record SecuritySpec(
         List.of(Role.MONITOR, Role.READ).forEach(this::requireOwnTokens);
     }
 
-    /** A token has its highest role, so a copied file would give a monitor more than its owner thinks. */
+    /** Rejects a token that is shared with a higher role, because the token would silently get that higher role. */
     private void requireOwnTokens(Role limited) {
         TokenFile own = tokenFiles.get(limited);
         tokenFiles.forEach((role, other) -> {

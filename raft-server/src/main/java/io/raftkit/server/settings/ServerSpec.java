@@ -48,7 +48,7 @@ public record ServerSpec(
         return new ServerSpec(network, security, application, stores, spelling, warnings);
     }
 
-    /** The same warnings for {@code host(..)}, which runs only at the start. */
+    /** Warnings about ineffective settings in {@code host(..)}. Separate because that callback runs only at startup. */
     public List<String> warningsAbout(RaftHostBuilder host) {
         List<String> parts = host.givenParts();
         List<String> lines = new ArrayList<>();

@@ -35,7 +35,7 @@ public record Setting<T>(
         return new Setting<>(name, type, parser.andThen(conversion), null);
     }
 
-    /** Tries each value at once, so that the error names the flag or property that has it. */
+    /** Validates each value as it is parsed, so that the error can name the flag or property that gave it. */
     Setting<T> checkedBy(Function<T, ?> use) {
         return as(value -> {
             var unused = use.apply(value);

@@ -49,29 +49,30 @@ public final class Settings {
     public static final Setting<Path> DIRECTORY = file("directory", "the data directory of this node; required");
     public static final Setting<List<Endpoint>> MEMBERS = named(
             Setting.of("members", String[].class).as(Settings::endpoints).orElse(List.of()),
-            "the first members: n1=host1:7000,n2=host2:7000,..");
-    public static final Setting<Path> CLUSTER_FILE = file("clusterFile", "the first members, from a JSON file");
+            "the initial members: n1=host1:7000,n2=host2:7000,..");
+    public static final Setting<Path> CLUSTER_FILE = file("clusterFile", "the initial members, from a JSON file");
     public static final Setting<List<String>> JOIN = named(
             Setting.of("join", String[].class).as(Arrays::asList).orElse(List.of()),
             "joins the running cluster of these members");
     public static final Setting<Suffrage> JOIN_AS =
             named(Setting.of("joinAs", Suffrage.class).orElse(Suffrage.LEARNER), "an observer never becomes a voter");
     public static final Setting<Boolean> NEVER_BOOTSTRAP =
-            flag("neverBootstrap", "never begins an empty cluster; set it after the first start");
+            flag("neverBootstrap", "never bootstraps a new cluster; set it after the first start");
     public static final Setting<Integer> KEEP_VOTERS = named(
             Setting.of("keepVoters", Integer.class), "the number of voters; further members that join are spares");
-    public static final Setting<Duration> REPLACE_AFTER =
-            named(Setting.of("replaceAfter", Duration.class), "the silence after which a spare replaces a voter");
-    public static final Setting<Duration> REMOVE_AFTER =
-            named(Setting.of("removeAfter", Duration.class), "the silence after which a spare or observer is removed");
+    public static final Setting<Duration> REPLACE_AFTER = named(
+            Setting.of("replaceAfter", Duration.class), "how long a voter may be down before a spare replaces it");
+    public static final Setting<Duration> REMOVE_AFTER = named(
+            Setting.of("removeAfter", Duration.class), "how long a spare or observer may be down before it is removed");
     public static final Setting<HostPort> ADDRESS =
             named(text("address").as(Addresses::parse), "host:port of a node that joins");
     public static final Setting<HostPort> LISTEN =
             named(text("listen").as(Addresses::parse), "host:port to bind for other nodes");
     public static final Setting<HostPort> CLIENTS =
             named(text("clients").as(Addresses::parseListening), "host:port of the client port");
-    public static final Setting<String> ADVERTISE =
-            named(text("advertise").checkedBy(ClientPortOptions.DEFAULTS::advertise), "host:port that clients learn");
+    public static final Setting<String> ADVERTISE = named(
+            text("advertise").checkedBy(ClientPortOptions.DEFAULTS::advertise),
+            "host:port that is advertised to clients");
     public static final Setting<Optional<HostPort>> HTTP =
             named(text("http").as(Settings::addressOrOff), "host:port for HTTP, or off");
     public static final Setting<GroupId> GROUP = named(
@@ -89,16 +90,17 @@ public final class Settings {
     public static final Setting<Integer> APPLICATION_VERSION =
             named(number("applicationVersion"), "the version of the commands that this node understands");
     public static final Setting<Integer> NEWEST_FEATURES =
-            named(number("newestFeatures"), "the highest feature level to begin");
+            named(number("newestFeatures"), "the highest feature level to activate");
     public static final Setting<Duration> LINGER =
             named(Setting.of("linger", Duration.class), "how long a leader waits to fill a batch");
 
     public static final Setting<Boolean> OUTVOTE_REPLICAS =
-            named(Setting.of("outvoteReplicas", Boolean.class), "=false only reports that this replica differs");
+            named(Setting.of("outvoteReplicas", Boolean.class), "=false only reports this replica's divergence");
     public static final Setting<Boolean> HOLD_VERSION =
             named(Setting.of("holdVersion", Boolean.class), "a new application version waits for its confirmation");
-    public static final Setting<Duration> CHECKPOINT_TIMEOUT =
-            named(Setting.of("checkpointTimeout", Duration.class), "how long a stop may save the state; 0s for never");
+    public static final Setting<Duration> CHECKPOINT_TIMEOUT = named(
+            Setting.of("checkpointTimeout", Duration.class),
+            "time limit for saving the state at shutdown; 0s skips it");
     public static final Setting<Boolean> IN_MEMORY = flag("inMemory", "a single node that stores nothing");
     public static final Setting<Boolean> FOREIGN_FILES =
             flag("foreignFiles", "allows other programs' files in a new directory");
@@ -106,24 +108,24 @@ public final class Settings {
             named(text("formerMachine").orElse(""), "the class or application whose data this one takes over");
     public static final Setting<Integer> SEGMENT_BYTES = named(
             number("segmentBytes").checkedBy(MapDbOptions.defaults()::withSegmentBytes),
-            "the size of a file of the log");
+            "the size of a log segment file");
     public static final Setting<Long> HOST_MAX_LOG_BYTES = named(
             Setting.of("hostMaxLogBytes", Long.class)
                     .checkedBy(bytes -> RaftHost.builder().maxLogBytes(bytes)),
-            "the size of the entries of all groups");
+            "the limit for the log size of all groups");
     public static final Setting<MapDbOptions.OnDamage> ON_DAMAGE =
-            named(Setting.of("onDamage", MapDbOptions.OnDamage.class), "what to do with a damaged log");
+            named(Setting.of("onDamage", MapDbOptions.OnDamage.class), "what to do with a corrupt log");
     public static final Setting<Boolean> REUSE_SEGMENTS =
-            named(Setting.of("reuseSegments", Boolean.class), "=false writes each file of the log anew");
+            named(Setting.of("reuseSegments", Boolean.class), "=false does not recycle log segment files");
     public static final Setting<Integer> KEEP = named(number("keep").orElse(2), "how many snapshots are kept");
     public static final Setting<SnapshotCompression> COMPRESSION = named(
             Setting.of("compression", SnapshotCompression.class).orElse(SnapshotCompression.NONE), "of snapshots");
 
     public static final Setting<Path> TLS_CERT = file("tlsCert", "this node's certificate");
     public static final Setting<Path> TLS_KEY = file("tlsKey", "its private key");
-    public static final Setting<Path> TLS_TRUST = file("tlsTrust", "the authorities of members");
+    public static final Setting<Path> TLS_TRUST = file("tlsTrust", "CA certificates for members");
     public static final Setting<Path> TLS_CLIENT_TRUST =
-            file("tlsClientTrust", "further authorities, only for clients");
+            file("tlsClientTrust", "additional CA certificates, only for clients");
     public static final Setting<Path> TLS_PASSWORD_FILE = file("tlsPasswordFile", "the password of a PKCS #12 file");
     public static final Setting<Boolean> HTTPS = flag("https", "HTTP uses TLS with this node's certificate");
     public static final Setting<Path> MONITOR_TOKEN_FILE = file("monitorTokenFile", "tokens for status and metrics");
@@ -163,7 +165,7 @@ public final class Settings {
     static final Tuning<RaftConfig.Builder> OF_NODE = new Tuning<>("", RaftConfig::builder);
     static final Tuning<NettyOptions.Builder> OF_NETWORK = new Tuning<>("", NettyOptions::builder);
 
-    /** They have a prefix, because a node has some of the same names. */
+    /** Host limits have the prefix {@code host}, because some node settings have the same names. */
     static final Tuning<HostLimits.Builder> OF_HOST = new Tuning<>("host", HostLimits::builder);
 
     private Settings() {}

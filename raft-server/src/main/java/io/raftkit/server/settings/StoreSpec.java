@@ -34,7 +34,10 @@ public record StoreSpec(
      * @param former the name or class whose data the application takes over; may be empty
      */
     public record Directory(Path path, boolean allowsForeignFiles, String application, String former) {
-        /** Records {@code code}, a state machine or the setup of groups, unless the data is another application's. */
+        /**
+         * Records the class of {@code code} (the state machine or group setup) as the directory's owner. Fails if the
+         * data belongs to another application.
+         */
         public ServerDirectory claim(ServerDirectory opened, Object code) {
             opened.claimFor(OwnerFile.classOf(code), application, former);
             return opened;

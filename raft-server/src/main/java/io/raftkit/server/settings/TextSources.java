@@ -19,7 +19,7 @@ public final class TextSources {
     private static final String PROPERTIES = "raftkit.";
     private static final String VARIABLES = "RAFTKIT_";
 
-    /** {@link Properties#load} leaves it in the first name: as one character, or as three from a stream of bytes. */
+    /** {@link Properties#load} leaves a byte order mark in the first key: one character, or three if read as bytes. */
     private static final String BYTE_ORDER_MARK = "^(\uFEFF|\u00EF\u00BB\u00BF)";
 
     private static final Map<String, Setting<?>> ALL = all();
@@ -86,7 +86,7 @@ public final class TextSources {
     public static void readProperties(GivenSettings given, Properties properties) {
         Map<String, String> all = new TreeMap<>();
         properties.stringPropertyNames().forEach(name -> all.put(name, properties.getProperty(name)));
-        properties.forEach((name, value) -> all.put(name.toString(), value.toString())); // also numbers
+        properties.forEach((name, value) -> all.put(name.toString(), value.toString())); // non-string values too
         all.forEach((key, value) -> {
             String name = key.replaceFirst(BYTE_ORDER_MARK, "");
             if (name.startsWith(PROPERTIES)) {
@@ -111,7 +111,7 @@ public final class TextSources {
             }
         });
         if (!unknown.isEmpty()) {
-            LOG.warn("ignoring variables of the environment that are no settings of a server: {}", unknown);
+            LOG.warn("ignoring environment variables that are not server settings: {}", unknown);
         }
     }
 

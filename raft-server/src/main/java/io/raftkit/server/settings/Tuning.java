@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** A setting for each method of a builder that takes one value, so that a new one cannot be forgotten. */
+/** Derives a setting by reflection from each one-argument method of a builder, so that none can be forgotten. */
 final class Tuning<B> {
     private final Map<Setting<?>, Method> methods = new TreeMap<>(Comparator.comparing(Setting::name));
 
