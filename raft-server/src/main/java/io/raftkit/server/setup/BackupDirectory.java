@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 
 /**
  * A backup of all groups: a file {@code NAME.raft} for each, and a manifest (FORMATS.md). The manifest exists before
- * the first file, so that an unfinished backup differs from one of 0.3.0, which has none.
+ * the first file, so that an unfinished backup can be told from a 0.3.0 backup, which has no manifest.
  */
 public record BackupDirectory(Path path) {
     private static final String SUFFIX = ".raft";
@@ -46,7 +46,7 @@ public record BackupDirectory(Path path) {
         DurableFiles.write(manifest(), Bytes.utf8(HEADER + "\n"));
     }
 
-    /** Declares that these are all groups. Their files must be durable. */
+    /** Marks the backup as complete, with exactly these groups. Their files must already be durable. */
     public void finish(Collection<GroupId> groups) throws IOException {
         StringBuilder text = new StringBuilder(HEADER + "\n");
         for (GroupId group : groups) {
@@ -83,7 +83,7 @@ public record BackupDirectory(Path path) {
         return files;
     }
 
-    /** The file of one group, also of an unfinished backup. Fails if the manifest lists another one. */
+    /** The file of one group, even in an unfinished backup. Fails if the file does not match its manifest entry. */
     public Path checkedFile(GroupId group) throws IOException {
         for (String line : Files.exists(manifest()) ? lines() : List.<String>of()) {
             if (line.startsWith(group + " ") && line.split(" ", -1).length == WORDS_OF_GROUP) {
@@ -143,7 +143,7 @@ public record BackupDirectory(Path path) {
     }
 
     private IOException refusal(String reason) {
-        return new IOException(path + " is no complete backup: " + reason + ". Use another one, or delete " + manifest()
-                + " to restore the files as they are");
+        return new IOException(path + " is not a complete backup: " + reason + ". Use another one, or delete "
+                + manifest() + " to restore the files as they are");
     }
 }

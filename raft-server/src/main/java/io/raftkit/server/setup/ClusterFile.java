@@ -75,7 +75,7 @@ public record ClusterFile(Path path, List<ClusterNode> nodes) {
     private static Map<String, @Nullable Object> parse(Path path) {
         try {
             if (Files.size(path) > MAX_BYTES) {
-                throw new BadInputException(path + " is larger than 1 MiB, which no cluster file is: " + FORM);
+                throw new BadInputException(path + " is larger than 1 MiB, the limit for a cluster file: " + FORM);
             }
             return Json.readObject(Files.readAllBytes(path)).orElseGet(HashMap::new);
         } catch (NoSuchFileException e) {

@@ -11,7 +11,7 @@ import java.nio.file.NotDirectoryException;
 public final class ErrorText {
     private ErrorText() {}
 
-    /** The failure, with its first cause unless the message names that. */
+    /** The failure's message, followed by its root cause unless the message already contains that. */
     public static String of(Throwable failure) {
         String what = message(failure);
         Throwable root = failure;

@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A message that names settings, and is spelt when it is shown.
+ * A message that mentions settings. Their names are filled in later, in the user's {@link Spelling}.
  *
  * @param template a constant, in which {@code {directory}} is a setting, and {@code {}} the next value
  * @param values shown as they are, or explanations themselves

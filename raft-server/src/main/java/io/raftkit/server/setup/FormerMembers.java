@@ -29,7 +29,7 @@ public final class FormerMembers {
             }
         } catch (IOException | IllegalArgumentException e) {
             throw new BadInputException(
-                    file + " cannot be read: it lists the ids of removed nodes, one a line (" + e.getMessage() + ")",
+                    file + " cannot be read: it lists the ids of removed nodes, one per line (" + e.getMessage() + ")",
                     e);
         }
     }

@@ -54,7 +54,10 @@ public record OwnerFile(String server, String machine, String application) {
         return application.getClass().getName().replaceFirst("\\$\\$Lambda.*", "");
     }
 
-    /** The file after a start. A function that the JDK has composed says nothing, so the recorded class stays. */
+    /**
+     * This file, updated for the starting application. A JDK class, such as a composed function, does not identify an
+     * application, so the recorded class is kept in that case.
+     */
     OwnerFile usedBy(String type, String name) {
         return new OwnerFile(server, type.startsWith("java.") ? machine : type, name);
     }
@@ -75,8 +78,8 @@ public record OwnerFile(String server, String machine, String application) {
     }
 
     /**
-     * Checks that the data is that of an application. A recorded name decides alone. Without one, the packages of the
-     * classes do, so that a class may be renamed, or replaced by one with its state on disk.
+     * Checks that the data belongs to this application. If a name is recorded, only the name is compared. Otherwise the
+     * classes' packages are compared, so that a class may be renamed, or replaced by one with its state on disk.
      *
      * @param former the name or class whose data it takes over; may be empty
      */
@@ -109,7 +112,10 @@ public record OwnerFile(String server, String machine, String application) {
                 || (server.startsWith(HOST) && isInThisProgram(machine));
     }
 
-    /** The code that sets up groups may move anywhere in its program. Only a program without any of it is another. */
+    /**
+     * Whether the recorded class or its package is on the class path. This lenient check lets a host's setup code move
+     * anywhere within its program.
+     */
     private static boolean isInThisProgram(String type) {
         ClassLoader loader = Objects.requireNonNullElse(
                 Thread.currentThread().getContextClassLoader(), OwnerFile.class.getClassLoader());

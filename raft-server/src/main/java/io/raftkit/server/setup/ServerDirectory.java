@@ -51,7 +51,7 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
     private static final Set<String> IGNORED_FILES =
             Set.of("lock", "owner.new", "lost+found", "#snapshot", "System Volume Information", "$RECYCLE.BIN");
 
-    /** Each may be a mounted disk. */
+    /** The subdirectories of the stores. Each may be a mount point. */
     private static final Set<String> STORES = Set.of("log", "snapshots", "state", "groups");
 
     private final Path path;
@@ -74,7 +74,7 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
         return open(path, PREFIX + id, name -> allowsForeignFiles);
     }
 
-    /** Like {@link #open(Path, NodeId, boolean)}, for a host of groups. A lone node refuses this directory. */
+    /** Like {@link #open(Path, NodeId, boolean)}, for a host of groups. A standalone node refuses this directory. */
     public static ServerDirectory openForHost(Path path, NodeId id, boolean allowsForeignFiles) {
         return openForHost(path, id, name -> allowsForeignFiles);
     }
@@ -144,7 +144,9 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
         }
     }
 
-    /** An import may fail because the user's stores have data. The next one must not take that for its own remains. */
+    /**
+     * Marks non-empty custom stores, so that a repeated import does not delete them as leftovers of a failed import.
+     */
     private void protectOwnStores(Set<String> replaced) throws IOException {
         for (String name : STORES) {
             Path mark = path.resolve(".own-" + name);
@@ -220,7 +222,7 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
         risks.add(new Risk(Risk.Kind.SETUP, text));
     }
 
-    /** Those that were found at the start. */
+    /** The risks that were found at startup. */
     @Override
     public List<Risk> risks() {
         return List.copyOf(risks);
@@ -239,7 +241,7 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
         return path.resolve("log");
     }
 
-    /** Knows the log of this directory. */
+    /** The record of which log belongs to this directory. */
     public LogBinding binding() {
         return new LogBinding(path);
     }
@@ -371,7 +373,7 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
         return foreign;
     }
 
-    /** The entries of a store's directory, without those that a new disk has. */
+    /** The entries of a store's directory, without file system entries such as {@code lost+found}. */
     private static List<Path> contentOf(Path store) throws IOException {
         return Files.isDirectory(store)
                 ? names(store).stream()
@@ -467,7 +469,7 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
         }
     }
 
-    /** Returns the report, unless it is of the outdated or unfinished copy that a move has left. */
+    /** Returns the report. Throws if the log is an outdated or unfinished copy that a store migration left behind. */
     public static LogReport requireInUse(LogReport log) {
         if (log.isSound()) { // otherwise a later vote may be unreadable
             LogMark.requireInUse(log.shape().hardState(), log.owner().node());

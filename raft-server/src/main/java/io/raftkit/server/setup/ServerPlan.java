@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The membership of a server at its start: one of the first members, or a new node that joins a cluster.
+ * The membership of a server at its start: one of the initial members, or a new node that joins a cluster.
  *
- * @param others the other first members, or members of the cluster to join
+ * @param others the other initial members, or members of the cluster to join
  * @param file the cluster file; null if the members are not from one
  */
 public record ServerPlan(
@@ -116,7 +116,7 @@ public record ServerPlan(
         return new ServerPlan(changed, others, joins, file);
     }
 
-    /** Says that the address of a field of the cluster file, or of the setting of that name, is not available. */
+    /** The error for an address that cannot be bound. {@code field} is its cluster file field or setting. */
     public Explanation cannotListen(String field, HostPort address, IOException cause) {
         return Explanation.of(
                 "node {} cannot listen on {} ({}): stop the process that uses the port, or {}",

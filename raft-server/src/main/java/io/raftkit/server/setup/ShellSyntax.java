@@ -5,14 +5,17 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Finds quotes, {@code ~} and variables in a path. A shell replaces them; properties and files of variables do not. */
+/** Finds quotes, {@code ~} and variables in a path. A shell expands them; properties and env files do not. */
 final class ShellSyntax {
     private static final Pattern UNEXPANDED = Pattern.compile(
             "[\"'`\u201C\u2018].*|.*\"|~\\w*|.*\\$[{(].*|\\$[A-Za-z_]\\w*|.*[-_.]\\$[A-Z_]+|.*%[A-Za-z_]{3,}%.*");
 
     private ShellSyntax() {}
 
-    /** The first such name in a path that does not exist. Existing parents of an absolute path are taken as meant. */
+    /**
+     * The first path element with unexpanded shell syntax, if the path does not exist yet. Existing parents of an
+     * absolute path are assumed to be intended.
+     */
     static Optional<String> inNew(Path path) {
         String found = null;
         if (!Files.exists(path)) {

@@ -14,7 +14,10 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The tokens in a file, one a line; {@code #} begins a comment. It has several during a rotation. No message contains one. */
+/**
+ * The tokens in a file, one per line; {@code #} starts a comment. A file has several tokens during a rotation. Messages
+ * never contain a token.
+ */
 public final class TokenFile implements RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger(TokenFile.class);
 
@@ -24,7 +27,7 @@ public final class TokenFile implements RiskSource {
     private static final int MIN_CHARACTERS = 16;
     private static final int MAX_BYTES = 4096;
 
-    /** A file that stays the same for so many reloads is not half written. */
+    /** A file that is unchanged for this many reloads is assumed to be completely written. */
     static final int RELOADS_TO_SETTLE = 10;
 
     private final Explanation setting;
@@ -67,8 +70,9 @@ public final class TokenFile implements RiskSource {
     }
 
     /**
-     * Reads the file again. Only its valid lines count: a slip in one line must not keep a revoked token in force. A file
-     * without any token may be half written, so it counts only once it has settled; a missing or empty one never does.
+     * Reloads the file. Invalid lines are skipped, so that a typo in one line does not keep a revoked token valid. A
+     * file without any valid token may be half written, so it takes effect only once it has stopped changing. A missing
+     * or empty file never takes effect.
      */
     public synchronized void reload(Spelling spelling) {
         isReadableByAll = PrivateFiles.isReadableByAll(file);
@@ -90,7 +94,11 @@ public final class TokenFile implements RiskSource {
         } catch (BadInputException e) {
             String problem = e.explanation().in(spelling);
             if (!problem.equals(lastProblem)) {
-                LOG.warn("the server would not start again, and accepts {} token(s) now: {}", tokens.size(), problem);
+                LOG.warn(
+                        "the server would not start again with this token file, and currently accepts {} "
+                                + "token(s) from it: {}",
+                        tokens.size(),
+                        problem);
             }
             lastProblem = problem;
         }
@@ -130,8 +138,8 @@ public final class TokenFile implements RiskSource {
         }
         if (entries(text, false).isEmpty() || !lines.stream().allMatch(TokenFile::isToken)) {
             throw BadInputException.of(
-                    "{} {} must contain one token a line, of at least {} characters without spaces, for instance the"
-                            + " output of 'openssl rand -hex 32'",
+                    "{} {} must contain one token per line, of at least {} characters without spaces,"
+                            + " for instance the output of 'openssl rand -hex 32'",
                     setting,
                     file,
                     MIN_CHARACTERS);
