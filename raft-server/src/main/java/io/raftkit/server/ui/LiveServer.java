@@ -37,7 +37,7 @@ public final class LiveServer implements AutoCloseable {
     private final LiveCluster cluster;
     private final HttpApi http;
 
-    /** Crashes and restarts take a while. */
+    /** Runs the actions off the HTTP thread, because crashes and restarts block. */
     private final ExecutorService actions = Executors.newSingleThreadExecutor();
 
     private LiveServer(int port, LiveCluster cluster) throws IOException {

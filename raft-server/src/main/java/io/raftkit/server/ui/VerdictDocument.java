@@ -19,9 +19,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link Verdict} for a page, which has no rules of its own for it. */
+/** The {@link Verdict} as JSON, so that the web pages need no health logic of their own. */
 public final class VerdictDocument {
-    /** Less than a page waits for its server. */
+    /** Shorter than the page's own request timeout. */
     private static final int ANSWER_SECONDS = 3;
 
     private VerdictDocument() {}
