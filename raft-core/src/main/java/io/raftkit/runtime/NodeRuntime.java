@@ -258,7 +258,6 @@ public final class NodeRuntime implements AutoCloseable {
         if (!settings.limits().isShared() && ports.admission().asksToRejoin()) {
             core.rejoinAfterRemoval();
         }
-        core.use(settings.memberPolicy());
         core.divideThresholds(thresholds().divisor());
         start.requireSource(core.status(0).configuration().members().size() > 1);
         return core;

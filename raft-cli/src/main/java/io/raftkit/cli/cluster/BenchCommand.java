@@ -58,6 +58,9 @@ public final class BenchCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (connections < 1 || seconds < 1) {
+            throw new IOException("--connections and --seconds must be at least 1");
+        }
         HttpAccess server = cluster.http();
         ExecutorService clients = Executors.newFixedThreadPool(connections);
         try {

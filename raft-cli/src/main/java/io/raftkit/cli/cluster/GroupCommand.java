@@ -190,7 +190,7 @@ public final class GroupCommand {
             name = "repair",
             description = {
                 "Gives a host that has lost its disk new replicas, and waits until they have caught up.",
-                "The host rejoins each group that lists it. A group without a leader needs 'raftkit recover'."
+                "The host rejoins each group that lists it. A group without a leader needs 'group recover'."
             },
             footer = {"", "Example: raftkit group repair n3"})
     int repair(

@@ -17,7 +17,7 @@ import jakarta.inject.Inject;
  *
  * <pre>
  *   they wait                                   after catching up, for at most
- *   after the start of a standalone node        (see EarlyCommands)
+ *   after the start of a single-node cluster    (see EarlyCommands)
  *   after a start from a restored backup        requestTimeout
  *   after a start, if all may run the new code  two election timeouts
  *   once all members have declared the version  two election timeouts
