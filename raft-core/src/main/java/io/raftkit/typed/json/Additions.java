@@ -25,12 +25,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The things that a mapper lacks to read back what it writes. Nothing is added where the mapper has a format of its
- * own, so nodes and clients that use the mapper without additions still read all types that they could.
+ * The features that must be added to a mapper so that it can read back what it writes. A format that the mapper already
+ * has is never replaced, so nodes and clients that use the unmodified mapper stay compatible.
  *
- * @param values the types for whose values it has no format
- * @param keys the types for which it has no format as keys of a map
- * @param optionals whether it has no format for optionals
+ * @param values the types that the mapper cannot handle as values
+ * @param keys the types that the mapper cannot handle as map keys
+ * @param optionals whether the mapper cannot handle optionals
  * @param zones whether to write and keep offsets and zones, which Jackson's own formats replace by UTC
  * @param types the additions for the types of one codec
  * @param isStrict whether the rules for commands replace the mapper's own leniency
@@ -53,7 +53,7 @@ record Additions(
             JsonKey.class,
             JsonIgnore.class);
 
-    /** Finds out by examples which formats a user's mapper lacks. */
+    /** Round-trips sample values to find out which types a user's mapper does not support. */
     static Additions lackedBy(Mapper mapper) {
         List<Scalar<?>> values = Scalar.ALL.stream()
                 .filter(each -> !readsBack(mapper, each.type(), each.exampleValue()))
@@ -94,14 +94,14 @@ record Additions(
         return new Additions(values, keys, optionals, zones, types, false);
     }
 
-    /** Whether to leave out a method such as {@code isEmpty()}: it belongs to no component, and has no annotation. */
+    /** Whether to omit a getter-like record method, such as {@code isEmpty()}, that has no Jackson annotation. */
     boolean hides(@Nullable Member member, Predicate<Class<? extends Annotation>> isAnnotated) {
         return member != null
                 && types.getters().contains(member)
                 && EXPLICIT.stream().noneMatch(isAnnotated);
     }
 
-    /** The class to create for a declared one, so that it iterates in the written order instead of by hash codes. */
+    /** Maps a declared set or map class to an implementation that iterates in insertion order, not in hash order. */
     static Class<?> ordered(Class<?> declared) {
         if (declared == Set.class || declared == AbstractSet.class || declared == HashSet.class) {
             return LinkedHashSet.class;

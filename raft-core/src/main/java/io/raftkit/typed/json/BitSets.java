@@ -5,8 +5,9 @@ import java.util.BitSet;
 import java.util.Map;
 
 /**
- * A {@link BitSet} as {@code {"empty":true}}, or with Base64 in place of true. 0.3.0 writes only that flag, and skips
- * it whatever its value. Commands must be read alike by all releases, so they cannot have bits.
+ * Encodes a {@link BitSet} as {@code {"empty":true}}, or with its bits in Base64 in place of true. Release 0.3.0 writes
+ * only the flag and ignores it when reading, so it always decodes an empty set. All releases must decode a command
+ * identically, so a {@code BitSet} in a command must be empty.
  */
 final class BitSets {
     private static final String FIELD = "empty";

@@ -5,8 +5,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the JSON codecs on a thread that they read a command, so that they ignore nothing on which another node may
- * act. A method of {@code Codec} could not: applications wrap these codecs in their own, which call only {@code decode}.
+ * Marks a thread that is decoding a command. JSON codecs are then strict, so that no node ignores data that another
+ * node acts on. The flag is thread-local instead of a {@code Codec} method, because applications wrap the JSON codecs
+ * in their own codecs, which delegate only {@code decode}.
  */
 public final class CommandScope {
     private enum Purpose {
@@ -23,7 +24,10 @@ public final class CommandScope {
         return enter(Purpose.READ, decoder);
     }
 
-    /** Runs code that checks a command. That may refuse more than a replay, unless it is part of one. */
+    /**
+     * Runs code that checks a new command. A check is stricter than decoding, except while an entry is being applied:
+     * then all releases must behave identically.
+     */
     public static <T> T check(Supplier<T> decoder) {
         return isEntered() ? decoder.get() : enter(ApplyScope.isEntered() ? Purpose.READ : Purpose.CHECK, decoder);
     }

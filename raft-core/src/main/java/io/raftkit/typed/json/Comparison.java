@@ -11,7 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Finds how a reader of a later schema fares with the JSON of an earlier one. */
+/** Compares two JSON schemas, and lists the changes that affect reading old values with the newer schema. */
 final class Comparison {
     private static final String ROOT = "the value";
 
@@ -43,7 +43,7 @@ final class Comparison {
         return List.copyOf(comparison.changes);
     }
 
-    /** Names a field, subtype or constant. */
+    /** Describes a field, subtype or constant for a message. */
     static String part(Node owner, String name) {
         return switch (owner.kind()) {
             case UNION -> "the type " + name + " of " + owner.name();
@@ -52,7 +52,7 @@ final class Comparison {
         };
     }
 
-    /** Explains what looks like a rename. */
+    /** Builds the message for a field that appears to have been renamed. */
     static String rename(String owner, String lost, List<String> gained) {
         return "the field " + owner + "." + lost + " is gone, and " + owner + " has gained " + String.join(", ", gained)
                 + ". If it was renamed, put @JsonProperty(\"" + lost + "\") on the new field. @JsonAlias(\"" + lost
@@ -94,7 +94,7 @@ final class Comparison {
         add(
                 Change.Kind.CONFLICT,
                 place + " has changed its type from " + label(old) + " to " + label(now)
-                        + ", which does not read all old values equal. " + remedy);
+                        + ", which cannot read all old values unchanged. " + remedy);
     }
 
     private static String label(Node type) {
@@ -190,7 +190,10 @@ final class Comparison {
         }
     }
 
-    /** Commands are independent of each other, so there a field moves only between a record and one inside it. */
+    /**
+     * Reports a conflict if a removed field reappears in another record. In a state, any record counts. Command types
+     * are independent of each other, so for commands one record must directly contain the other.
+     */
     private void findMove(Field lost) {
         for (Field gained : gainedFields) {
             if (gained.owner.kind() == Kind.RECORD

@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
 public final class Contents {
     private Contents() {}
 
-    /** The value and all that it refers to, except through fields that are transient or not accessible. */
+    /**
+     * Lists the value and all objects reachable from it, except through fields that are transient or not accessible.
+     */
     public static List<Object> of(Object value) {
         List<Object> found = new ArrayList<>(List.of(value));
         Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());

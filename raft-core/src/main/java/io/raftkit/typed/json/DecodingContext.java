@@ -8,9 +8,9 @@ import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The reading of one value: decides about unknown fields, and collects the application version that it needs. */
+/** The context for decoding one value. Handles unknown fields, and tracks the application version the value needs. */
 final class DecodingContext {
-    /** Not an attribute of Jackson's context: a deserializer that calls its mapper gets a new context. */
+    /** Thread-local, because Jackson's own context is replaced when a custom deserializer calls the mapper. */
     private static final ThreadLocal<@Nullable DecodingContext> CURRENT = new ThreadLocal<>();
 
     private final Function<Class<?>, Set<String>> written;
@@ -23,7 +23,7 @@ final class DecodingContext {
         this.ignores = ignores;
     }
 
-    /** The reading on this thread; null if a serializer or an application calls the mapper by itself. */
+    /** The context of this thread; null if a serializer or the application calls the mapper directly. */
     static @Nullable DecodingContext current() {
         return CURRENT.get();
     }
@@ -40,8 +40,8 @@ final class DecodingContext {
     }
 
     /**
-     * Replaces {@code JsonIgnoreProperties(ignoreUnknown = true)}: with it, one node would ignore a new field on which
-     * another acts.
+     * Overrides {@code JsonIgnoreProperties(ignoreUnknown = true)}, which would let an old node ignore a new field that
+     * other nodes act on.
      */
     static JsonIgnoreProperties.@Nullable Value withoutIgnoreUnknown(JsonIgnoreProperties.@Nullable Value annotated) {
         return annotated != null && annotated.getIgnoreUnknown()
@@ -50,8 +50,9 @@ final class DecodingContext {
     }
 
     /**
-     * Meets a field that its owner, a class or an instance, does not have. A null is harmless: to a version that has
-     * the field, it means the same as a missing one. So is a getter without a field, which carries nothing.
+     * Handles a JSON field that {@code owner}, a class or an instance, does not have. A null field is always skipped,
+     * because versions that know the field treat null as missing. The output of a getter without a field is also
+     * skipped, because it carries no state.
      *
      * @throws IllegalArgumentException if the field must not be skipped
      */

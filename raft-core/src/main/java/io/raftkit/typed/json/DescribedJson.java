@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** The shape of a type as JSON. */
+/** The JSON schema of a type. */
 final class DescribedJson implements Described {
     private final Schema.Decoder shapes = new Schema.Decoder(Schema.JSON);
     private final Schema schema;
@@ -18,7 +18,7 @@ final class DescribedJson implements Described {
     private final Mapper mapper;
     private final Predicate<Bytes> isReadable;
 
-    /** {@code isReadable} asks the strict reader itself. */
+    /** Creates a description. {@code isReadable} tests whether the strict decoder really accepts a value. */
     DescribedJson(Schema schema, Mapper mapper, Predicate<Bytes> isReadable) {
         this.schema = schema;
         this.shape = schema.encode(Schema.JSON);
@@ -50,12 +50,12 @@ final class DescribedJson implements Described {
         try {
             tree = mapper.parse(value);
         } catch (JsonFailure e) {
-            return Optional.empty(); // every shape refuses it
+            return Optional.empty(); // malformed JSON is rejected with any schema
         }
         Set<Change> losses = new LossyReadDetector(tree, reader, schema).found();
         if (!losses.isEmpty() && isReadable.test(value)) {
-            // A mapper reads more than its schema shows, such as a single value for a list. That of the reader does
-            // too.
+            // Mappers accept more than the schema shows, such as a single value for a list. This node can read the
+            // value, so a loss that its own schema also reports is a false alarm.
             Set<Change> apparent = new LossyReadDetector(tree, schema, schema).found();
             losses.removeIf(loss -> loss.kind() != Change.Kind.IGNORED_FIELD && apparent.contains(loss));
         }

@@ -3,13 +3,13 @@ package io.raftkit.typed.json;
 import io.raftkit.model.Bytes;
 import java.util.function.Supplier;
 
-/** Tells the JSON codecs on a thread what they write, also behind a codec of the application. */
+/** The kind of value that a thread is encoding. Thread-local, so that it reaches JSON codecs inside other codecs. */
 public enum EncodingMode {
-    /** Has the bytes of 0.3.0, unless those lose something: stores and maps compare keys and values as bytes. */
+    /** Any other value. Encoded as in release 0.3.0 unless that loses data, because stores compare encoded bytes. */
     VALUE,
-    /** Lacks the new fields that are empty. */
+    /** A command. Empty fields marked with {@code Since} are omitted, so that earlier versions can read it. */
     COMMAND,
-    /** Always has the bytes of 0.3.0: below feature level 3, such members compare their results with it. */
+    /** A result below feature level 3. Encoded exactly as in release 0.3.0, whose nodes compare results with ours. */
     EARLIER_RESULT;
 
     private static final ThreadLocal<EncodingMode> CURRENT = ThreadLocal.withInitial(() -> VALUE);

@@ -12,10 +12,10 @@ import java.util.Set;
  * @param getters methods of records that look like getters, but belong to no component
  * @param unwritableKeys keys of maps whose {@code toString()}, which the mapper would write, does not read back
  * @param hasNewFields whether a field has {@code Since}, and so may be missing
- * @param unreadable the reasons for which fields or subtypes can be read only while they are unused
+ * @param unreadable an error message for each field or subtype that Jackson cannot create
  * @param hollow classes with fields of which the mapper can set none
  * @param unmapped classes with fields that a command may lose
- * @param hasBitSets whether it meets a {@code BitSet} for which the mapper has no format
+ * @param hasBitSets whether the type contains a {@code BitSet} for which the mapper has no format
  */
 record Findings(
         Set<Class<?>> untagged,

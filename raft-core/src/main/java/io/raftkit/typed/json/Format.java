@@ -15,12 +15,12 @@ import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Writes and reads one type with a copy of a mapper, as that is configured now, and {@link Additions}. */
+/** Encodes and decodes one type, using a copy of the mapper's current configuration plus {@link Additions}. */
 final class Format<T> {
-    /** Levels of objects and arrays. Part of the format: all nodes must accept the same commands. */
+    /** The maximum nesting depth. It must not change, because all nodes must accept the same commands. */
     private static final int MAX_DEPTH = 100;
 
-    /** The lowest of Jackson's default limits, that of a number. */
+    /** JSON up to this size cannot exceed any default length limit of Jackson. The lowest limit is for numbers. */
     private static final int SMALL_BYTES = 1000;
 
     /** Enough for the 1,000 levels that Jackson accepts, each of which takes about 1 KB. */
@@ -39,7 +39,7 @@ final class Format<T> {
     private final List<String> hollow;
     private final RoundTrip roundTrip;
 
-    /** Also writes the methods of records that look like getters; null if there are none. */
+    /** A mapper that also writes the methods of records that look like getters; null if there are none. */
     private final @Nullable Mapper withGetters;
 
     private final Map<Class<?>, Set<String>> written = new ConcurrentHashMap<>();
@@ -62,14 +62,14 @@ final class Format<T> {
         this.roundTrip = new RoundTrip(type, mapper, found.unmapped());
         this.readsPlainly = isStandard && PlainTypes.isReadPlainly(type) && acceptsAllSmallValues(mapper);
         this.writesPlainly = readsPlainly && withGetters == null && PlainTypes.isWrittenPlainly(type);
-        // Only now do all subtypes have names, which may collide.
+        // Analyse again: the additions have given all subtypes names, and those names may collide.
         if (!TypeAnalysis.of(mapper.shape(type), additions).untagged().isEmpty()) {
             throw new IllegalArgumentException("JSON cannot be read back: " + name + " contains a sealed type, and the"
                     + " mapper cannot write the names of its subtypes. Enable MapperFeature.USE_ANNOTATIONS");
         }
     }
 
-    /** Always the same object. */
+    /** Returns the schema, which is computed only once. */
     synchronized Schema schema() {
         Schema known = schema;
         if (known == null) {
@@ -96,7 +96,7 @@ final class Format<T> {
         return encoded;
     }
 
-    /** Refuses a new command that would lose a field. Code in {@code apply} must act alike in all releases. */
+    /** Rejects a new command that would lose a field. Skipped inside {@code apply}, where all releases must agree. */
     void refuseToSendLosses(T value, Bytes encoded) {
         if (roundTrip.mayLose(value) && EncodingMode.COMMAND.isCurrent() && !ApplyScope.isEntered()) {
             roundTrip.checkSent(value, encoded, () -> read(encoded, false).value());
@@ -120,7 +120,7 @@ final class Format<T> {
             if (writesPlainly && isSmall(encoded)) {
                 return encoded;
             }
-            // Without a limit of depth, this still finds what exceeds Jackson's own limits.
+            // The lenient format has no depth limit, but still parses the output to check Jackson's own limits.
             if (isStrict ? isTooDeep(encoded) : mapper.isDeeperThan(Integer.MAX_VALUE, encoded)) {
                 throw unwritable(TOO_DEEP, null);
             }
@@ -131,8 +131,9 @@ final class Format<T> {
     }
 
     /**
-     * A method such as {@code isEmpty()} carries nothing, and may throw. But a creator, a deserializer or the name of a
-     * subtype may depend on a getter, which only reading the value back shows.
+     * Chooses between the encodings with and without getter-like methods. Normally a method such as {@code isEmpty()}
+     * is omitted, because it carries no state and may throw. But a creator, a deserializer or a subtype tag may depend
+     * on it, which only a round trip reveals.
      */
     private Bytes withNeededGetters(Mapper writer, T value, Bytes plain) {
         T fromPlain = readOrNull(plain);
@@ -140,7 +141,7 @@ final class Format<T> {
             return plain;
         }
         Bytes full = writeOrNull(writer, value);
-        // Arrays and many classes are never equal, so what they write is compared too.
+        // Arrays and many classes have no value equality, so also compare the encoded forms.
         if (full == null || full.equals(writeOrNull(writer, fromPlain))) {
             return plain;
         }
@@ -173,7 +174,7 @@ final class Format<T> {
         return withEnoughStack(encoded, () -> readHere(encoded, ignores));
     }
 
-    /** What this format loses of a value. */
+    /** Finds the data in {@code encoded} that decoding with this format would drop. */
     LossyReadDetector losses(Bytes encoded, Tree.Builder builder) {
         return withEnoughStack(encoded, () -> {
             try {
@@ -196,7 +197,7 @@ final class Format<T> {
         }
     }
 
-    /** Looks outside strings for a point or a negative exponent, to spare most commands a second parse. */
+    /** Scans outside strings for a decimal point or negative exponent, so that most commands need no second parse. */
     private static boolean mayHaveFraction(Bytes encoded) {
         boolean isInText = false;
         for (int i = 0; i < encoded.length(); i++) {
@@ -234,7 +235,7 @@ final class Format<T> {
         try {
             return readHere(encoded, ignores);
         } catch (RuntimeException | Error e) {
-            requireShallow(encoded); // a syntax error comes first on all versions, because it can be part of a result
+            requireShallow(encoded); // like older releases, report syntax errors first: results may quote them
             throw e;
         }
     }
@@ -260,24 +261,27 @@ final class Format<T> {
         }
     }
 
-    /** Not from the analysis, which misses classes behind deserializers and tags with the names of classes. */
+    /**
+     * The JSON names written for a class. Asks the mapper directly, because the type analysis misses classes that are
+     * reached through custom deserializers or class-name tags.
+     */
     private Set<String> writtenNames(Class<?> owner) {
         return written.computeIfAbsent(owner, each -> legacy.shape(each).writtenNames());
     }
 
-    /** Reads by the given mapper itself, without additions. */
+    /** Decodes with the original mapper, without additions. */
     T decodeLegacy(Bytes encoded) {
         return withEnoughStack(encoded, () -> readLegacy(encoded));
     }
 
-    /** The stack of a thread may be too small for Jackson's limit of depth, so a deep value gets a larger one. */
+    /** Decodes deeply nested JSON on a new thread with a large stack, because the caller's stack might overflow. */
     private <R> R withEnoughStack(Bytes encoded, Supplier<R> read) {
         try {
             if (!isTooDeep(encoded)) {
                 return read.get();
             }
         } catch (JsonFailure e) {
-            // Not deep before the error. The mapper decides: it may accept garbage after the value.
+            // The JSON is shallow up to the syntax error. Let the mapper decide: it may accept trailing garbage.
             return read.get();
         }
         try {
@@ -305,7 +309,7 @@ final class Format<T> {
         return encoded.length() > MAX_DEPTH && mapper.isDeeperThan(MAX_DEPTH, encoded);
     }
 
-    /** Whether {@link #isTooDeep} can find nothing in JSON that Jackson has read or written for a plain type. */
+    /** Whether the JSON is so small and shallow that {@link #isTooDeep} can be skipped for {@link PlainTypes}. */
     private static boolean isSmall(Bytes encoded) {
         if (encoded.length() <= MAX_DEPTH || encoded.length() > SMALL_BYTES) {
             return encoded.length() <= MAX_DEPTH;
@@ -321,7 +325,7 @@ final class Format<T> {
         return true;
     }
 
-    /** An application can lower the limits of all mappers in its JVM. */
+    /** Checks that small JSON is within the mapper's limits, since an application can lower them for the whole JVM. */
     private static boolean acceptsAllSmallValues(Mapper mapper) {
         String digits = "1".repeat(SMALL_BYTES);
         String widest = "{\"" + digits + "\":" + digits + "}" + ",0".repeat(SMALL_BYTES);

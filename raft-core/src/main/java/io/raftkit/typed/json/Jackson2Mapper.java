@@ -119,7 +119,7 @@ public final class Jackson2Mapper extends Mapper {
     Bytes write(Type type, Object value) throws JsonFailure {
         JavaType declared = json.constructType(type);
         try {
-            // By the declared type: only that makes Jackson add the name of the record.
+            // Write with the declared type. Otherwise Jackson omits the subtype tag.
             return Bytes.wrap(
                     declared.hasGenericTypes()
                             ? json.writeValueAsBytes(new Declared(declared, value))
@@ -165,7 +165,7 @@ public final class Jackson2Mapper extends Mapper {
     @Nullable
     Object readWhole(Type type, Bytes encoded) throws JsonFailure {
         try {
-            // Set on the mapper, it would also apply to the part that a deserializer reads.
+            // Set on the reader: on the mapper, this feature would also affect nested reads by custom deserializers.
             ObjectReader reader =
                     json.readerFor(json.constructType(type)).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
             return isText(encoded) ? reader.readValue(text(encoded)) : reader.readValue(encoded.asInputStream());

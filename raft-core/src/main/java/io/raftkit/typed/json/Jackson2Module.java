@@ -143,7 +143,7 @@ final class Jackson2Module extends SimpleModule {
                 : 0;
     }
 
-    /** Acts as if the types had annotations. */
+    /** Applies the additions by presenting them to Jackson as annotations on the application's types. */
     private final class Rules extends NopAnnotationIntrospector {
         @Override
         public @Nullable TypeResolverBuilder<?> findTypeResolver(
@@ -156,7 +156,7 @@ final class Jackson2Module extends SimpleModule {
                     : null;
         }
 
-        /** Parts {@code getName()} from the component {@code name}, which would otherwise be ignored with it. */
+        /** Gives a hidden {@code getName()} its own property name, so that the component {@code name} stays visible. */
         @Override
         public @Nullable String findImplicitPropertyName(AnnotatedMember member) {
             return hasIgnoreMarker(member) ? member.getName() : null;
@@ -201,7 +201,7 @@ final class Jackson2Module extends SimpleModule {
         }
     }
 
-    /** Lets {@link OmittedFields} decide about the fields with a version. */
+    /** Lets {@link OmittedFields} decide whether to write each field that has {@code Since}. */
     private static final class NewFields extends BeanSerializerModifier {
         @Override
         public List<BeanPropertyWriter> changeProperties(
@@ -268,7 +268,7 @@ final class Jackson2Module extends SimpleModule {
         }
     }
 
-    /** Notes the versions of types and enum constants. */
+    /** Records the {@code Since} versions of the types and enum constants that are decoded. */
     private static final class VersionedTypes extends BeanDeserializerModifier {
         @Override
         public JsonDeserializer<?> modifyDeserializer(
@@ -298,7 +298,7 @@ final class Jackson2Module extends SimpleModule {
         }
     }
 
-    /** Stands for the deserializer of a field with a version until Jackson tells it the type. */
+    /** A placeholder deserializer for a field with {@code Since}, replaced once Jackson supplies the field's type. */
     private static final class VersionedField extends JsonDeserializer<Object> implements ContextualDeserializer {
         private final Versions versions;
 
@@ -318,7 +318,7 @@ final class Jackson2Module extends SimpleModule {
         }
     }
 
-    /** Notes the version of each value that it reads; for a field, also of null. */
+    /** Records the version that each decoded value needs. A field with {@code Since} counts even if it is null. */
     private static final class Versioned extends DelegatingDeserializer {
         private final Versions versions;
         private final boolean isField;

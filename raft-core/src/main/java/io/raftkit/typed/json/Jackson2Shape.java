@@ -77,7 +77,7 @@ record Jackson2Shape(ObjectMapper json, JavaType type) implements Shape {
         if (raw().isRecord() || creator.canCreateUsingDefault() || creator.canCreateFromObjectWith()) {
             return bean.properties().hasNext() || isWritable() ? Kind.FIELDS : Kind.OPAQUE;
         }
-        // It is made of a single value, or by the instance of its outer class.
+        // Jackson can still create the class from a single value, or as an inner class through its outer instance.
         return creator.canInstantiate()
                         || creator.canCreateFromBigDecimal()
                         || creator.canCreateFromBigInteger()

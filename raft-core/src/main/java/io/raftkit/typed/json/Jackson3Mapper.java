@@ -40,7 +40,7 @@ public final class Jackson3Mapper extends Mapper {
     /** The mapper to which additions are made. */
     private final ObjectMapper origin;
 
-    /** Replaces the mapper's own factory, which cannot be changed. */
+    /** A parser factory without length limits, used instead of the mapper's immutable factory; null if not needed. */
     private final @Nullable TokenStreamFactory parsers;
 
     private Jackson3Mapper(ObjectMapper json, ObjectMapper origin, @Nullable TokenStreamFactory parsers) {
@@ -152,7 +152,7 @@ public final class Jackson3Mapper extends Mapper {
     Bytes write(Type type, Object value) throws JsonFailure {
         JavaType declared = json.constructType(type);
         try {
-            // By the declared type: only that makes Jackson add the name of the record.
+            // Write with the declared type. Otherwise Jackson omits the subtype tag.
             return Bytes.wrap(
                     declared.hasGenericTypes()
                             ? json.writeValueAsBytes(new Declared(declared, value))
@@ -197,7 +197,7 @@ public final class Jackson3Mapper extends Mapper {
     @Nullable
     Object readWhole(Type type, Bytes encoded) throws JsonFailure {
         try {
-            // Set on the mapper, it would also apply to the part that a deserializer reads.
+            // Set on the reader: on the mapper, this feature would also affect nested reads by custom deserializers.
             ObjectReader reader =
                     json.readerFor(json.constructType(type)).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
             if (parsers != null) {

@@ -139,7 +139,7 @@ final class Jackson3Module extends SimpleModule {
                 : 0;
     }
 
-    /** Acts as if the types had annotations. */
+    /** Applies the additions by presenting them to Jackson as annotations on the application's types. */
     private final class Rules extends NopAnnotationIntrospector {
         @Override
         public JsonTypeInfo.@Nullable Value findPolymorphicTypeInfo(MapperConfig<?> config, Annotated annotated) {
@@ -149,7 +149,7 @@ final class Jackson3Module extends SimpleModule {
                     : null;
         }
 
-        /** Parts {@code getName()} from the component {@code name}, which would otherwise be ignored with it. */
+        /** Gives a hidden {@code getName()} its own property name, so that the component {@code name} stays visible. */
         @Override
         public @Nullable String findImplicitPropertyName(MapperConfig<?> config, AnnotatedMember member) {
             return hasIgnoreMarker(config, member) ? member.getName() : null;
@@ -195,8 +195,8 @@ final class Jackson3Module extends SimpleModule {
     }
 
     /**
-     * Lets a record have a field {@code type}, which follows the record's name under the same key. Both Jacksons read
-     * that, but from 3.2 on Jackson refuses to write it.
+     * Allows a record field named {@code type}. The key then appears twice: first as the subtype tag, then as the
+     * field. Both Jackson versions can read that, but Jackson 3.2 and later refuse to write it.
      */
     private static final class FieldNamedType extends ValueSerializerModifier {
         @Override
@@ -214,7 +214,7 @@ final class Jackson3Module extends SimpleModule {
         }
     }
 
-    /** Lets {@link OmittedFields} decide about the fields with a version. */
+    /** Lets {@link OmittedFields} decide whether to write each field that has {@code Since}. */
     private static final class NewFields extends ValueSerializerModifier {
         @Override
         public List<BeanPropertyWriter> changeProperties(
@@ -287,7 +287,7 @@ final class Jackson3Module extends SimpleModule {
         }
     }
 
-    /** Notes the versions of types and enum constants. */
+    /** Records the {@code Since} versions of the types and enum constants that are decoded. */
     private static final class VersionedTypes extends ValueDeserializerModifier {
         @Override
         public ValueDeserializer<?> modifyDeserializer(
@@ -320,7 +320,7 @@ final class Jackson3Module extends SimpleModule {
         }
     }
 
-    /** Stands for the deserializer of a field with a version until Jackson tells it the type. */
+    /** A placeholder deserializer for a field with {@code Since}, replaced once Jackson supplies the field's type. */
     private static final class VersionedField extends ValueDeserializer<Object> {
         private final Versions versions;
 
@@ -339,7 +339,7 @@ final class Jackson3Module extends SimpleModule {
         }
     }
 
-    /** Notes the version of each value that it reads; for a field, also of null. */
+    /** Records the version that each decoded value needs. A field with {@code Since} counts even if it is null. */
     private static final class Versioned extends DelegatingDeserializer {
         private final Versions versions;
         private final boolean isField;

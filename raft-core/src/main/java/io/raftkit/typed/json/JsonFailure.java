@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 final class JsonFailure extends Exception {
     private static final long serialVersionUID = 1;
 
-    /** Messages may quote the input, and are sent to the client. */
+    /** Limits the length of messages, because they may quote the input and are sent to the client. */
     private static final int MAX_MESSAGE_CHARS = 400;
 
     private final int depth;

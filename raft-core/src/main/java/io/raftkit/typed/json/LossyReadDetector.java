@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Finds what a reader loses of a value. It follows this node's own schema too: a reader that turns 5.99 into 5, or null
- * into 0, loses something only if this node does not do the same.
+ * Finds the data that is lost when a JSON value is decoded with a reader's schema. A conversion such as 5.99 to 5, or
+ * null to 0, counts as a loss only if this node's own schema does not cause the same conversion.
  */
 final class LossyReadDetector {
-    /** Names come from the value, and are sent to the client. */
+    /** Limits the length of names in messages, because they come from the input and are sent to the client. */
     private static final int MAX_NAME_CHARS = 100;
 
     private final Schema reader;
@@ -38,7 +38,7 @@ final class LossyReadDetector {
         return found;
     }
 
-    /** The places at which both schemas cut off a fraction. */
+    /** The fields in which both schemas truncate a fraction to an integer. */
     Set<String> fractions() {
         return fractions;
     }
@@ -91,7 +91,7 @@ final class LossyReadDetector {
 
     private boolean constant(Tree value, Node type, Node mine) {
         if (value.isScalar() && !type.reads(value.text())) {
-            // If the field is a string here, its text is a value, not a name.
+            // If this node declares the field as a string, the text is application data and must not be quoted.
             add(
                     Change.Kind.LOST_VALUE,
                     mine.kind() == Kind.ENUM ? part(type, mine, value.text()) : "a constant of " + type.name());

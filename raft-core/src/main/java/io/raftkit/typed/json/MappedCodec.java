@@ -29,10 +29,13 @@ public final class MappedCodec<T> implements Codec<T> {
     private final Mapper mapper;
     private final Supplier<Additions> additions;
 
-    /** Has the mapper as it was at the codec's creation. It reads what 0.3.0 wrote, which ignored later settings. */
+    /**
+     * A fallback codec with the mapper's settings from when this codec was created. It reads data from release 0.3.0,
+     * which ignored later changes to the mapper.
+     */
     private final @Nullable MappedCodec<T> initial;
 
-    // Threads that race create equal ones.
+    // Initialized lazily without a lock: racing threads create equivalent formats.
     private volatile @Nullable Format<T> strict;
     private volatile @Nullable Format<T> lenient;
     private volatile @Nullable MappedCodec<T> unlimited;
@@ -67,11 +70,11 @@ public final class MappedCodec<T> implements Codec<T> {
 
     /** A codec with a user's mapper. */
     public static <T> Codec<T> custom(Type type, Mapper mapper) {
-        // On a copy: a mapper caches what it has used, and would ignore modules for these types from then on.
+        // Probe a copy: a mapper caches its serializers, and would ignore modules that are registered after the probe.
         return new MappedCodec<>(type, mapper, () -> Additions.lackedBy(mapper.copy()), mapper.isMutable());
     }
 
-    /** The shape of the type; empty if the mapper cannot read it. This does not count as the codec's first use. */
+    /** The schema of the type; empty if the mapper cannot read the type. The mapper stays configurable afterwards. */
     public Optional<Described> describe() {
         try {
             Format<T> used = strict;
@@ -98,7 +101,7 @@ public final class MappedCodec<T> implements Codec<T> {
             try {
                 format = new Format<>(type, mapper, additions.get(), false);
             } catch (IllegalArgumentException e) {
-                throw new IllegalStateException(e.getMessage(), e); // a node must not skip a command because of it
+                throw new IllegalStateException(e.getMessage(), e); // a setup error must not skip a command
             }
             strict = format;
         }
@@ -155,7 +158,7 @@ public final class MappedCodec<T> implements Codec<T> {
         } catch (IllegalArgumentException refusal) {
             return unlimited().readSnapshot(encoded, ignoresUnknown, scope);
         }
-        if (exact.isEmpty()) { // reads again afterwards, so that the heap never holds the state twice
+        if (exact.isEmpty()) { // decode again after the review, so that the heap never holds two states
             snapshotFields.review(unlimited().strict(), encoded, scope);
         }
         return exact.orElseGet(reader).value();
@@ -180,7 +183,10 @@ public final class MappedCodec<T> implements Codec<T> {
                 .version();
     }
 
-    /** Only a check refuses a loss, such as 5.99 read as 5: logs and states may have such values. */
+    /**
+     * Decodes a value. Data loss, such as 5.99 read as 5, is rejected only while checking a new command, because
+     * existing logs and states may already contain such values.
+     */
     private Read<T> exactly(Bytes encoded, Function<MappedCodec<T>, Read<T>> reader) {
         Read<T> read = read(encoded, reader);
         if (CommandScope.isCheck()) {
@@ -189,7 +195,10 @@ public final class MappedCodec<T> implements Codec<T> {
         return read;
     }
 
-    /** Reads by this codec or the initial one. One that has other names than the JSON would lose those fields. */
+    /**
+     * Decodes with this codec or with {@link #initial}. Prefers the codec whose field names match the JSON, because the
+     * other would drop those fields.
+     */
     private Read<T> read(Bytes encoded, Function<MappedCodec<T>, Read<T>> reader) {
         MappedCodec<T> other = initial;
         if (other == null) {
@@ -227,7 +236,7 @@ public final class MappedCodec<T> implements Codec<T> {
         return true;
     }
 
-    /** Throws the refusal of the first if both refuse. */
+    /** Tries {@code first}, then {@code second}. If both fail, throws the exception of {@code first}. */
     private static <R> R either(Supplier<R> first, Supplier<R> second) {
         try {
             return first.get();

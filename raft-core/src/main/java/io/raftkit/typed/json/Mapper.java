@@ -12,7 +12,7 @@ public abstract sealed class Mapper permits Jackson2Mapper, Jackson3Mapper {
     @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, property = "type")
     interface Named {}
 
-    /** Only in input of this length may a text exceed Jackson's limit, which is checked when the text is read. */
+    /** Only input above this size is checked for overlong strings, which Jackson detects only by reading them. */
     static final int LONG_TEXT_BYTES = 1 << 20;
 
     /** An escaped backslash, which may precede a "u", or an escaped surrogate. */
@@ -20,7 +20,7 @@ public abstract sealed class Mapper permits Jackson2Mapper, Jackson3Mapper {
 
     Mapper() {}
 
-    /** The JSON with surrogates in place of their escapes. Only so does Jackson read half of a pair in a key. */
+    /** Unescapes surrogates in the JSON. Jackson accepts an unpaired surrogate in a key only if it is not escaped. */
     static String withPlainSurrogates(Bytes encoded) {
         return ESCAPE.matcher(encoded.toUtf8())
                 .replaceAll(escape ->
@@ -28,8 +28,8 @@ public abstract sealed class Mapper permits Jackson2Mapper, Jackson3Mapper {
     }
 
     /**
-     * Whether the JSON may have an escaped surrogate, as Jackson writes for an emoji. Some versions refuse that in a
-     * key when they parse bytes, but only half of a pair when they parse text.
+     * Whether the JSON may have an escaped surrogate, as Jackson writes for an emoji. Some Jackson versions reject any
+     * such escape in a key when they parse bytes, but reject only unpaired surrogates when they parse a string.
      */
     static boolean hasEscapedSurrogate(Bytes encoded) {
         for (int i = 0; i + 2 < encoded.length(); i++) {
@@ -40,7 +40,7 @@ public abstract sealed class Mapper permits Jackson2Mapper, Jackson3Mapper {
         return false;
     }
 
-    /** Whether its owner can still configure it. */
+    /** Whether the application can still reconfigure this mapper. */
     abstract boolean isMutable();
 
     /** A copy with the same settings. */
@@ -58,11 +58,13 @@ public abstract sealed class Mapper permits Jackson2Mapper, Jackson3Mapper {
     /** Reads a value exactly as the mapper is configured. */
     abstract @Nullable Object read(Type type, Bytes encoded) throws JsonFailure;
 
-    /** Reads a value that nothing may follow. A mapper with additions consults the current {@link DecodingContext}. */
+    /**
+     * Reads a value and rejects trailing tokens. A mapper with additions consults the current {@link DecodingContext}.
+     */
     abstract @Nullable Object readWhole(Type type, Bytes encoded) throws JsonFailure;
 
     /**
-     * Whether objects and arrays nest deeper than {@code limit}. Needs no stack for that.
+     * Whether objects and arrays nest deeper than {@code limit}. Does not recurse.
      *
      * @throws JsonFailure if the syntax is wrong, or a text, name or number is longer than Jackson reads
      */

@@ -21,14 +21,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which fields with {@code Since} are left out of one value, so that earlier versions can read it: those that
- * are unset, or empty in a command, if the value is read the same without them. Only reading it back shows that,
- * because a constructor, an initializer or an annotation may supply a default.
+ * Decides which fields with {@code Since} to omit from an encoded value, so that earlier versions can read it. A field
+ * is omitted if it is unset (or empty, in a command) and the value decodes the same without it. That takes a round trip
+ * to verify, because a constructor, an initializer or an annotation may supply a default.
  */
 final class OmittedFields {
     private static final ThreadLocal<@Nullable OmittedFields> CURRENT = new ThreadLocal<>();
 
-    /** A longer snapshot is read back only for the sake of an earlier version that is still in force. */
+    /** Above this size, a snapshot gets the costly round trip only for fields that the active version does not know. */
     private static final int LONG_SNAPSHOT_BYTES = 1 << 16;
 
     private static final Set<Object> EMPTY =
@@ -63,7 +63,7 @@ final class OmittedFields {
                     && current.omits.test(new Candidate(this, isUnset));
         }
 
-        /** Whether it goes into a snapshot that a version without it may have to read. */
+        /** Whether this field is being written to a snapshot while the active version is older than the field. */
         private boolean isAhead() {
             SnapshotScope scope = SnapshotScope.current();
             return scope != null
@@ -94,7 +94,7 @@ final class OmittedFields {
         if (candidates.isEmpty()) {
             return full;
         }
-        // Arrays and many classes are never equal, so what they write is compared.
+        // Arrays and many classes have no value equality, so compare the encoded forms.
         Bytes bare = write(value, writer, candidates::contains);
         if (full.equals(rewritten(reader.apply(bare), writer))) {
             return bare;

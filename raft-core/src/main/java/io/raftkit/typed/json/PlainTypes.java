@@ -18,14 +18,15 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Finds types for which the standard mapper hands its parser or generator to no code of the application, which could
- * swallow an error or write raw text. Any type or annotation that is not listed here counts as such code.
+ * Identifies plain types: types that the standard mapper handles without passing its parser or generator to application
+ * code, which could swallow an error or write raw text. Small values of plain types need no separate validation pass.
+ * Any type or annotation that is not listed here makes a type non-plain.
  */
 final class PlainTypes {
     private static final Set<Class<?>> FINAL =
             Set.of(String.class, Boolean.class, Integer.class, Long.class, Double.class, UUID.class);
 
-    /** Read as classes of the JDK, but written by the class of the value. */
+    /** Plain only for reading, which creates JDK classes. A written value may be of an application's subclass. */
     private static final Set<Class<?>> OPEN =
             Set.of(List.class, Set.class, Map.class, Optional.class, BigDecimal.class, BigInteger.class);
 

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Refuses a new command that loses the value of one of its {@link UnmappedFields}. Never used for committed ones. */
+/** Rejects a new command if encoding loses one of its {@link UnmappedFields}. Never used for committed commands. */
 final class RoundTrip {
     private final Type type;
     private final Mapper mapper;
@@ -27,12 +27,12 @@ final class RoundTrip {
         this.classes = classes;
     }
 
-    /** Whether the command needs a check. A record of simple values does not, even beside such a class. */
+    /** Whether the command needs a check. A record of simple values does not, even if other command types do. */
     boolean mayLose(Object command) {
         return !classes.isEmpty() && !isPlain.computeIfAbsent(command.getClass(), PlainTypes::isReadPlainly);
     }
 
-    /** The check at a node, which has only the JSON. A computed value may rightly differ from the sender's. */
+    /** Checks a command on the receiving node, which has only the JSON. Computed getters may differ and are skipped. */
     void checkReceived(Bytes sent, Object copy) {
         if (classes.stream().anyMatch(each -> !each.stored().isEmpty())) {
             refuse(() -> {
@@ -87,14 +87,20 @@ final class RoundTrip {
                 .findFirst();
     }
 
-    /** If not, the getter depends on a field that is left out on purpose, such as a transient one. */
+    /**
+     * Whether an unmapped field changed in the round trip. If none did, a getter's value differs only because of a
+     * field that is omitted on purpose, such as a transient field.
+     */
     private static boolean hasChangedField(UnmappedFields type, Object command, Object copy) {
         List<Object> sent = instances(type, command);
         List<Object> copies = instances(type, copy);
         return type.fields().stream().anyMatch(field -> !values(field, sent).equals(values(field, copies)));
     }
 
-    /** Only {@code equals} tells a field without a getter from a cache, and only if it holds for two copies. */
+    /**
+     * Finds lost fields that have no getter. Such a field may be just a cache, so it counts only if {@code equals} says
+     * that the original differs from a decoded copy, while two decoded copies are equal.
+     */
     private static Stream<String> lossByEquals(UnmappedFields type, Object command, Object copy, Object other) {
         List<Object> sent = instances(type, command);
         List<Object> copies = instances(type, copy);
@@ -120,7 +126,7 @@ final class RoundTrip {
         return mapper.parse(mapper.write(type, value));
     }
 
-    /** Ignores positions, because a constructor may sort a collection. */
+    /** Whether a value of the named field has disappeared. Ignores order: a constructor may sort a collection. */
     private static boolean isLost(String name, Tree before, Tree after) {
         Map<Object, Integer> missing = new HashMap<>();
         count(name, before, 1, missing);
@@ -136,7 +142,7 @@ final class RoundTrip {
         }
     }
 
-    /** A getter may return a set in the order of hash codes. */
+    /** Returns a form that compares equal in any element order, because a getter may return a set in hash order. */
     private static Object unordered(Tree tree) {
         return List.of(
                 tree.name(),

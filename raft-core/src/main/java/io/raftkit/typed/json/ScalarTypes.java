@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Types without parts. The detail of such a node names its values, with a final "?" if null is among them. */
+/** Rules for scalar types. The {@code detail} of a scalar's schema node is its type name, plus "?" if nullable. */
 final class ScalarTypes {
     private static final Map<Class<?>, String> SYNONYMS = Map.ofEntries(
             Map.entry(Boolean.class, "boolean"),
@@ -33,11 +33,11 @@ final class ScalarTypes {
     private static final Set<Class<?>> NAMED =
             Set.of(String.class, BigInteger.class, BigDecimal.class, UUID.class, Month.class);
 
-    /** The bits of whole numbers, without the sign. */
+    /** The width of each integer type in bits, without the sign bit. */
     private static final Map<String, Integer> BITS =
             Map.of("byte", 7, "short", 15, "int", 31, "long", 63, "BigInteger", Integer.MAX_VALUE);
 
-    /** The bits of the whole numbers that other numbers hold exactly. */
+    /** For each non-integer number type, the width in bits of the integers that it represents exactly. */
     private static final Map<String, Integer> EXACT_BITS =
             Map.of("float", 24, "double", 53, "BigDecimal", Integer.MAX_VALUE);
 
@@ -68,7 +68,7 @@ final class ScalarTypes {
         return type.kind() == Kind.SCALAR ? type.detail().replace("?", "") : "";
     }
 
-    /** Whether a scalar type reads all values of another type equal. A double does not: 0.1f is not 0.1. */
+    /** Whether {@code wide} reads all values of {@code narrow} unchanged. Not so for float to double: 0.1f != 0.1. */
     static boolean includes(Node wide, Node narrow) {
         String to = values(wide);
         String from = values(narrow);

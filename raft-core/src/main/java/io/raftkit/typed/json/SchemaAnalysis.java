@@ -19,14 +19,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Describes what a mapper reads. A type about which it cannot be sure is opaque. */
+/** Derives the schema that a mapper reads. A type whose JSON structure cannot be determined is marked as opaque. */
 final class SchemaAnalysis {
     /** The parts of containers. */
     static final String CONTENT = "content";
 
     static final String KEY = "key";
 
-    /** The detail of a union whose tag is a field, before that field's name. */
+    /** The prefix of a union's {@code detail} if the subtype tag is a JSON field. The field's name follows. */
     static final String TAG_FIELD = "field ";
 
     /** The detail of a record that can also be created from a single value. */

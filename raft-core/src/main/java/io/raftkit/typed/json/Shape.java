@@ -59,7 +59,7 @@ interface Shape {
     @Nullable
     Class<?> keysByToString() throws JsonFailure;
 
-    /** The fields that are read, by their names in JSON, except those whose annotations say how, or not at all. */
+    /** The fields that are read, by JSON name. Excludes ignored fields and those with custom deserialization. */
     Map<String, Shape> fields() throws JsonFailure;
 
     /** The names that are written, including those of getters without a field. */
@@ -84,7 +84,7 @@ interface Shape {
     @Nullable
     Shape key() throws JsonFailure;
 
-    /** Where a value has its tag; null if the tags that are read cannot be listed. */
+    /** Where the subtype tag is placed in the JSON; null if the accepted tags cannot be enumerated. */
     @Nullable
     String tagging() throws JsonFailure;
 

@@ -13,7 +13,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.LoggerFactory;
 
-/** Decides which unknown fields of a hand-written snapshot are ignored. Its shape is not recorded. */
+/** Decides which unknown fields to ignore in a hand-written snapshot, for which the cluster records no schema. */
 final class SnapshotFields {
     /**
      * A field that its record does not have.
@@ -25,7 +25,10 @@ final class SnapshotFields {
             return owner.name() + "." + name;
         }
 
-        /** The fields to which it may have been renamed. One with {@code Since} is also missing while it is unset. */
+        /**
+         * Lists candidates for this field's new name: the record's fields that never occur in the snapshot. A field
+         * with {@code Since} is weaker evidence, because it is also omitted while unset.
+         */
         List<String> successors(LossyReadDetector snapshot, boolean includesSince) {
             return owner.parts().entrySet().stream()
                     .filter(part -> includesSince || !part.getValue().detail().equals(SchemaAnalysis.SPARSE))
@@ -57,10 +60,10 @@ final class SnapshotFields {
     private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
     /**
-     * Reads a snapshot that the mapper refuses. Accepts fields that were removed since the snapshot's version, and empty
-     * ones, which a later version has added.
+     * Reads a snapshot that the mapper refuses. Accepts fields that were removed since the snapshot's version, and
+     * empty ones, which a later version has added.
      *
-     * @throws IllegalArgumentException if there is another field
+     * @throws IllegalArgumentException if the snapshot has any other unknown field
      */
     <T> T read(Format<T> format, Bytes encoded, SnapshotScope scope, IllegalArgumentException refusal) {
         Partial<T> partial;
@@ -87,15 +90,16 @@ final class SnapshotFields {
             accepted.add(field.place());
         }
         if (!accepted.containsAll(partial.skipped)) {
-            throw refusal; // in a part that has no shape
+            throw refusal; // a field was skipped inside an opaque type
         }
         report(partial.skipped, scope);
         return partial.value;
     }
 
     /**
-     * Examines a snapshot that a lenient mapper has read, as 0.3.0 did. So it refuses only an evident rename: a value
-     * of an earlier version is dropped, and its record now writes a field without {@code Since} that it never had.
+     * Checks a snapshot that only a lenient mapper could read. Release 0.3.0 accepted such snapshots, so only an
+     * obvious rename is rejected: a non-empty field from an earlier version is dropped, and the same record now writes
+     * a field that has no {@code Since} and never occurs in the snapshot.
      */
     <T> void review(Format<T> format, Bytes encoded, SnapshotScope scope) {
         List<String> renames = new ArrayList<>();
@@ -113,7 +117,7 @@ final class SnapshotFields {
                 }
             }
         } catch (IllegalArgumentException e) {
-            return; // it needs more leniency than that for fields
+            return; // the snapshot differs in more than unknown fields, so it cannot be checked
         }
         if (!renames.isEmpty()) {
             throw new IllegalArgumentException(String.join(". ", renames));
@@ -133,7 +137,7 @@ final class SnapshotFields {
 
     private void report(Set<String> ignored, SnapshotScope scope) {
         if (reported.addAll(ignored)) {
-            // Not in a field: the codecs work without slf4j outside a node.
+            // No static logger: outside a node, the codecs must work without slf4j.
             LoggerFactory.getLogger(SnapshotFields.class)
                     .warn(
                             "a snapshot of version {} has the fields {}, which version {} lacks and ignores",

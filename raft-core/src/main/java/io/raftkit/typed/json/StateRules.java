@@ -5,7 +5,7 @@ import io.raftkit.shapes.Schema;
 import java.util.List;
 import java.util.Map;
 
-/** The shapes of JSON and their rules of change, as declared states share them with commands. Needs no Jackson. */
+/** Exposes the JSON schema evolution rules of commands for use by declared states. Does not need Jackson. */
 public final class StateRules {
     public static final String KEY = SchemaAnalysis.KEY;
     public static final String CONTENT = SchemaAnalysis.CONTENT;
@@ -13,7 +13,7 @@ public final class StateRules {
 
     private StateRules() {}
 
-    /** Describes a type without parts. */
+    /** Returns the schema node of a scalar type. */
     public static Schema.Node scalar(Class<?> type) {
         Schema.Node known = ScalarTypes.describe(type);
         return known != null
@@ -25,12 +25,15 @@ public final class StateRules {
         return ScalarTypes.isPrimitive(type);
     }
 
-    /** As for commands, but a subtype or constant that looks renamed is a conflict too: a state keeps its values. */
+    /**
+     * Compares two state schemas. Unlike for commands, a subtype or constant that looks renamed is also a conflict,
+     * because old values stay in the state indefinitely.
+     */
     public static List<Change> changes(Schema earlier, Schema later) {
         return Comparison.of(earlier, later, true);
     }
 
-    /** Explains a field that looks renamed. */
+    /** Builds the message for a field that appears to have been renamed. */
     public static String rename(String owner, String lost, String gained) {
         return Comparison.rename(owner, lost, List.of(gained));
     }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Parsed JSON, for either Jackson. An object may have a name twice: a tag {@code type}, and a field of that name.
  *
  * @param name its name in the enclosing object, or empty
- * @param text that of a scalar, as it is written
+ * @param text the literal text of a scalar
  */
 record Tree(String name, Token token, String text, List<Tree> children) {
     enum Token {
@@ -71,8 +71,8 @@ record Tree(String name, Token token, String text, List<Tree> children) {
     }
 
     /**
-     * Keeps only the structure, so that a million similar entries of a snapshot take the heap of a few. Names and texts
-     * other than the given words become alike, and equal children are kept once.
+     * Keeps only the structure of the JSON, so that a million similar snapshot entries need little memory. Names and
+     * strings that are not in {@code words} are replaced by placeholders, and duplicate children are dropped.
      */
     static final class Outline extends Builder {
         private final Set<String> words;
@@ -108,7 +108,7 @@ record Tree(String name, Token token, String text, List<Tree> children) {
         return token != Token.OBJECT && token != Token.ARRAY;
     }
 
-    /** Its name, as the key of a map. */
+    /** Returns this node's name as a string value, for checking it as a map key. */
     Tree key() {
         return new Tree("", Token.TEXT, name, List.of());
     }

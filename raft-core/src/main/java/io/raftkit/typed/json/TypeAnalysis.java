@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * must accept every type that the mapper reads without additions, even imprecisely: a log may have such commands.
  */
 final class TypeAnalysis {
-    /** Jackson cannot create a type. That does no harm while no value has it. */
+    /** Thrown if Jackson cannot create a type. This is harmless as long as no value uses the type. */
     static final class Unreadable extends IllegalArgumentException {
         private static final long serialVersionUID = 1;
 
@@ -93,7 +93,7 @@ final class TypeAnalysis {
         }
     }
 
-    /** Visits a field or subtype, which an application need not use. */
+    /** Visits a field or subtype. An unreadable one is only recorded, because the application may never use it. */
     private void visitPart(Runnable visit) {
         try {
             visit.run();
@@ -170,7 +170,7 @@ final class TypeAnalysis {
             case FIELDS -> visitFields(shape);
             case OPAQUE -> throw opaque(shape, place);
             case ABSTRACT -> {
-                // Its own subtypes are among the siblings. With class names as tags, they need not be known.
+                // Subtypes of this abstract type are visited as siblings. Class-name tags need no list of subtypes.
                 boolean hasSubtypes = siblings.stream().anyMatch(each -> each != raw && raw.isAssignableFrom(each));
                 if (!hasSubtypes && (!shape.isTagged() || raw.getSimpleName().equals(tag))) {
                     throw notSealed(raw, place);
@@ -235,14 +235,16 @@ final class TypeAnalysis {
     private static IllegalArgumentException opaque(Shape shape, String place) {
         return new Unreadable(
                 place,
-                "needs " + shape.raw().getName() + ", which Jackson cannot take apart and create again. Make it a"
-                        + " record, or give it getters and a @JsonCreator",
+                "involves a class that Jackson cannot both serialize and construct: "
+                        + shape.raw().getName() + ". Make it a" + " record, or give it getters and a @JsonCreator",
                 null);
     }
 
     private static IllegalArgumentException notSealed(Class<?> type, String place) {
         return new Unreadable(
-                place, "needs " + type.getName() + ", whose implementations are unknown. Make it sealed", null);
+                place,
+                "involves an abstract type whose implementations are unknown: " + type.getName() + ". Make it sealed",
+                null);
     }
 
     private static IllegalArgumentException refusal(String place, String reason) {

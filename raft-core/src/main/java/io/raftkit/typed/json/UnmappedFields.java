@@ -19,12 +19,14 @@ import java.util.stream.Stream;
  * field may be a cache, or be set by a constructor. {@link RoundTrip} decides for each command.
  *
  * @param unread the names that Jackson writes but does not read, such as {@code blocked} for {@code isBlocked()}
- * @param stored those of them that are named after such a field, and so are not computed
+ * @param stored the names in {@code unread} that match an unmapped field, and so are not computed values
  * @param compared the fields on which {@code equals} may depend
  */
 record UnmappedFields(
         Class<?> owner, List<Field> fields, Set<String> unread, Set<String> stored, List<Field> compared) {
-    /** Empty if no loss could be observed. */
+    /**
+     * Finds the unmapped fields of a class; empty if there are none, or if a round trip could not detect their loss.
+     */
     static Optional<UnmappedFields> of(Shape shape) throws JsonFailure {
         Set<String> written = shape.writtenNames();
         Set<String> settled = new HashSet<>(shape.properties().keySet());
@@ -40,7 +42,8 @@ record UnmappedFields(
         Set<String> stored = unread.stream()
                 .filter(name -> fields.stream().anyMatch(field -> isNameOf(field, name)))
                 .collect(Collectors.toCollection(TreeSet::new));
-        // A renamed field only looks unmapped, and may rightly come back unequal, such as a Long in an Object.
+        // Do not rely on equals if a field has a different JSON name. That field only looks unmapped, and may change
+        // harmlessly in a round trip, such as a Long in a field of type Object.
         boolean isComparable = Contents.hasEquals(shape.raw())
                 && shape.properties().keySet().stream()
                         .allMatch(name -> Contents.fields(shape.raw()).anyMatch(field -> isNameOf(field, name)));
@@ -57,7 +60,7 @@ record UnmappedFields(
                 .anyMatch(each -> letters(each).equals(letters(name)));
     }
 
-    /** The same under every naming strategy. */
+    /** Normalizes a name, so that it is the same under every Jackson naming strategy. */
     private static String letters(String name) {
         return name.replaceAll("[-_.]", "").toLowerCase(Locale.ROOT);
     }

@@ -32,7 +32,7 @@ record Versions(int type, Map<String, Integer> constants) {
     static final Set<Class<?>> OPTIONALS =
             Set.of(Optional.class, OptionalInt.class, OptionalLong.class, OptionalDouble.class);
 
-    /** Replaces the inclusion of a field with a version, about which {@link OmittedFields} decides. */
+    /** Overrides {@code JsonInclude} on fields with {@code Since}, so that only {@link OmittedFields} omits them. */
     static final JsonInclude.Value ALWAYS = JsonInclude.Value.construct(Include.ALWAYS, Include.ALWAYS);
 
     static Versions of(Class<?> type) {
@@ -45,7 +45,7 @@ record Versions(int type, Map<String, Integer> constants) {
         return new Versions(highest(type), constants);
     }
 
-    /** For all values of a field. */
+    /** The same version for every value, as for a field with {@code Since}. */
     static Versions fixed(int version) {
         return new Versions(version, Map.of());
     }
