@@ -10,50 +10,50 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Fails where writing a state would, but skips the objects that the previous state has at the same place. */
+/** Checks that a state could be written to a snapshot. Skips objects that are unchanged from the previous state. */
 final class ChangeCheck {
     private final JsonOutput discarded = new JsonOutput(OutputStream.nullOutputStream(), 64);
 
     /** For {@code initial}, see {@link RecordAdapter}. */
     @SuppressWarnings("ReferenceEquality") // equals would visit the whole state
     void check(
-            TypeAdapter form,
+            TypeAdapter adapter,
             @Nullable Object value,
             @Nullable Object previous,
             @Nullable Object initial,
-            ReaderSchema audience)
+            ReaderSchema readerSchema)
             throws IOException {
         if (value == null || previous == null) {
-            RecordAdapter.write(form, value, initial, discarded, audience);
+            RecordAdapter.write(adapter, value, initial, discarded, readerSchema);
         } else if (value != previous) {
             discarded.nesting().descend(() -> {
-                compare(form, value, previous, initial, audience);
+                compare(adapter, value, previous, initial, readerSchema);
                 return value;
             });
         }
     }
 
     private void compare(
-            TypeAdapter form, Object value, Object previous, @Nullable Object initial, ReaderSchema audience)
+            TypeAdapter adapter, Object value, Object previous, @Nullable Object initial, ReaderSchema readerSchema)
             throws IOException {
-        if (form instanceof RecordAdapter record) {
+        if (adapter instanceof RecordAdapter record) {
             record.forKnownFields(
                     value,
                     initial,
-                    audience,
+                    readerSchema,
                     (i, name) -> check(
                             record.parts().get(i),
                             record.get(value, i),
                             record.get(previous, i),
                             record.get(initial, i),
-                            audience.member(name)));
-        } else if (form instanceof MapAdapter map) {
+                            readerSchema.member(name)));
+        } else if (adapter instanceof MapAdapter map) {
             for (MapKind.Changed entry : map.kind().changes(value, previous)) {
-                check(map.key(), entry.key(), null, null, audience.keys());
-                check(map.content(), entry.value(), entry.previous(), null, audience.content());
+                check(map.key(), entry.key(), null, null, readerSchema.keys());
+                check(map.content(), entry.value(), entry.previous(), null, readerSchema.content());
             }
-        } else if (form instanceof CollectionAdapter collection) {
-            CollectionAdapter.requireReadableDuplicates(value, audience);
+        } else if (adapter instanceof CollectionAdapter collection) {
+            CollectionAdapter.requireReadableDuplicates(value, readerSchema);
             List<?> added = without(value, previous);
             Iterator<?> replaced = without(previous, value).iterator();
             for (Object element : added) {
@@ -62,16 +62,21 @@ final class ChangeCheck {
                         element,
                         replaced.hasNext() ? replaced.next() : null,
                         null,
-                        audience.content());
+                        readerSchema.content());
             }
-        } else if (form instanceof OptionalAdapter optional) {
-            check(optional.content(), OptionalAdapter.unwrap(value), OptionalAdapter.unwrap(previous), null, audience);
-        } else if (form instanceof SealedAdapter union && union.indexOf(value) == union.indexOf(previous)) {
+        } else if (adapter instanceof OptionalAdapter optional) {
+            check(
+                    optional.content(),
+                    OptionalAdapter.unwrap(value),
+                    OptionalAdapter.unwrap(previous),
+                    null,
+                    readerSchema);
+        } else if (adapter instanceof SealedAdapter union && union.indexOf(value) == union.indexOf(previous)) {
             int index = union.indexOf(value);
-            String name = audience.require(union.labels().get(index));
-            check(union.parts().get(index), value, previous, null, audience.member(name));
+            String name = readerSchema.require(union.labels().get(index));
+            check(union.parts().get(index), value, previous, null, readerSchema.member(name));
         } else {
-            form.write(value, discarded, audience);
+            adapter.write(value, discarded, readerSchema);
         }
     }
 

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 /** A list or a set, written as an array. */
 record CollectionAdapter(boolean isSet, TypeAdapter content) implements TypeAdapter {
     @Override
-    public void write(Object value, JsonOutput out, ReaderSchema audience) throws IOException {
-        requireReadableDuplicates(value, audience);
-        ReaderSchema ofContent = audience.content();
+    public void write(Object value, JsonOutput out, ReaderSchema readerSchema) throws IOException {
+        requireReadableDuplicates(value, readerSchema);
+        ReaderSchema ofContent = readerSchema.content();
         out.open('[');
         for (Object element : Frozen.inOrder((Collection<?>) value, content)) {
             out.next();
@@ -60,8 +60,10 @@ record CollectionAdapter(boolean isSet, TypeAdapter content) implements TypeAdap
         return List.of(content);
     }
 
-    static void requireReadableDuplicates(Object value, ReaderSchema audience) throws Mismatch {
-        if (!audience.readsDuplicates() && value instanceof List<?> list && new HashSet<>(list).size() < list.size()) {
+    static void requireReadableDuplicates(Object value, ReaderSchema readerSchema) throws Mismatch {
+        if (!readerSchema.readsDuplicates()
+                && value instanceof List<?> list
+                && new HashSet<>(list).size() < list.size()) {
             throw Mismatch.notInForce("a list with duplicates");
         }
     }

@@ -7,28 +7,28 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tries the constructor of a record with example values. A restore calls it with the stored values, so it must leave
- * those as they are. A constructor that refuses the examples cannot be judged.
+ * Tests a record's constructor with sample values. Restoring a snapshot passes the stored values to the constructor, so
+ * it must not alter them. The test is skipped if the constructor rejects the samples.
  */
 final class ConstructorCheck {
     private ConstructorCheck() {}
 
-    static void run(RecordAdapter form) {
+    static void run(RecordAdapter adapter) {
         @Nullable Object[] stored;
         @Nullable Object[] restored;
         try {
-            stored = form.values(exampleOf(form, 3));
-            restored = form.values(form.create(stored));
+            stored = adapter.values(exampleOf(adapter, 3));
+            restored = adapter.values(adapter.create(stored));
         } catch (IllegalArgumentException | AssertionError e) {
             if (e.getCause() instanceof UnsupportedOperationException) {
                 throw TypeAdapters.refusal(
-                        form.type().getSimpleName(), "modifies a collection in its constructor. Use a copy");
+                        adapter.type().getSimpleName(), "modifies a collection in its constructor. Use a copy");
             }
             return;
         }
         for (int i = 0; i < stored.length; i++) {
-            form.findDefault(i, stored);
-            String place = form.labels().get(i).description();
+            adapter.findDefault(i, stored);
+            String place = adapter.labels().get(i).description();
             if (!Objects.equals(stored[i], restored[i])) {
                 throw TypeAdapters.refusal(
                         place, "is changed by each call of the constructor. Compute it in a factory method");
@@ -40,28 +40,28 @@ final class ConstructorCheck {
         }
     }
 
-    /** The unmodifiable collections of the JDK have no public classes. */
+    /** Detects a mutable JDK collection by its public class. The JDK's unmodifiable collections are not public. */
     private static boolean isMutable(@Nullable Object value) {
         return (value instanceof Collection || value instanceof Map)
                 && value.getClass().getName().startsWith("java.util.")
                 && Modifier.isPublic(value.getClass().getModifiers());
     }
 
-    private static Object exampleOf(RecordAdapter form, int levels) {
-        return form.create(
-                form.parts().stream().map(part -> example(part, levels)).toArray());
+    private static Object exampleOf(RecordAdapter adapter, int levels) {
+        return adapter.create(
+                adapter.parts().stream().map(part -> example(part, levels)).toArray());
     }
 
-    private static @Nullable Object example(TypeAdapter form, int levels) {
-        if (form instanceof SimpleAdapter simple) {
+    private static @Nullable Object example(TypeAdapter adapter, int levels) {
+        if (adapter instanceof SimpleAdapter simple) {
             return simple.parser().apply(simple.example().equals("0") ? "2" : simple.example());
         }
-        if (form instanceof EnumAdapter choice && !choice.constants().isEmpty()) {
+        if (adapter instanceof EnumAdapter choice && !choice.constants().isEmpty()) {
             return choice.constants().get(0);
         }
-        if (form instanceof SealedAdapter) {
-            return example(form.parts().get(0), levels);
+        if (adapter instanceof SealedAdapter) {
+            return example(adapter.parts().get(0), levels);
         }
-        return form instanceof RecordAdapter record && levels > 0 ? exampleOf(record, levels - 1) : form.absent();
+        return adapter instanceof RecordAdapter record && levels > 0 ? exampleOf(record, levels - 1) : adapter.absent();
     }
 }

@@ -7,8 +7,8 @@ import java.util.List;
 record EnumAdapter(Class<?> type, List<?> constants, List<Label> labels) implements TextAdapter {
     @Override
     @SuppressWarnings("EnumOrdinal") // is not stored
-    public String text(Object value, ReaderSchema audience) throws IOException {
-        return audience.require(labels.get(((Enum<?>) value).ordinal()));
+    public String text(Object value, ReaderSchema readerSchema) throws IOException {
+        return readerSchema.require(labels.get(((Enum<?>) value).ordinal()));
     }
 
     @Override
@@ -22,8 +22,8 @@ record EnumAdapter(Class<?> type, List<?> constants, List<Label> labels) impleme
     }
 
     @Override
-    public void write(Object value, JsonOutput out, ReaderSchema audience) throws IOException {
-        out.string(text(value, audience));
+    public void write(Object value, JsonOutput out, ReaderSchema readerSchema) throws IOException {
+        out.string(text(value, readerSchema));
     }
 
     @Override

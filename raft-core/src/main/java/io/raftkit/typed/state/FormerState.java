@@ -14,13 +14,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The field with {@link WholeStateBefore}. An earlier state counts as a record with only this field, so the rules for
- * added fields apply to all others.
+ * Migrates a state by means of the field with {@link WholeStateBefore}. The old state is treated as a record with only
+ * that field, so all other fields follow the rules for added fields.
  */
 record FormerState(RecordAdapter owner, int index, int version) {
     /**
      * Precedes the record in a snapshot. A map can have the same JSON as a record, and a snapshot that was written
-     * outside a node has neither a version nor a shape that tells them apart.
+     * outside a node has neither a version nor a schema that tells them apart.
      */
     static final char RECORD_MARK = ' ';
 
@@ -52,7 +52,7 @@ record FormerState(RecordAdapter owner, int index, int version) {
         return state.root().kind() != Kind.RECORD;
     }
 
-    /** The shape of a record whose only field has the earlier shape. */
+    /** Returns the schema of a record whose only field has the old state's schema. */
     Schema wrap(Schema bare) {
         Map<String, Part> field = Map.of(owner.labels().get(index).name(), new Part(Role.PLAIN, 1, ""));
         List<Node> nodes = new ArrayList<>();
@@ -66,7 +66,7 @@ record FormerState(RecordAdapter owner, int index, int version) {
         return new Schema(nodes);
     }
 
-    /** Readers of the earlier state, as readers of the record. */
+    /** Adapts a reader of the old state, so that it appears to know the record with only the annotated field. */
     ReaderSchema wrap(ReaderSchema bare) {
         return new ReaderSchema() {
             @Override
@@ -81,7 +81,7 @@ record FormerState(RecordAdapter owner, int index, int version) {
         };
     }
 
-    /** Writes only this field, and fails if another one is in use. */
+    /** Writes the old format, which is only the annotated field. Fails if any other field is in use. */
     void write(Object state, Object initial, JsonOutput out, ReaderSchema wrapped) throws IOException {
         owner.forKnownFields(state, initial, wrapped, (i, name) -> {
             Object value = owner.get(state, i);

@@ -23,18 +23,19 @@ import org.jspecify.annotations.Nullable;
 sealed interface Frozen {
     /** The elements in their own order if they have one, and otherwise sorted: hash codes differ between JVMs. */
     @SuppressWarnings("unchecked") // all values of a simple type or an enum can be compared with each other
-    static Collection<?> inOrder(Collection<?> elements, TypeAdapter form) {
+    static Collection<?> inOrder(Collection<?> elements, TypeAdapter adapter) {
         if (elements.size() < 2 || elements.spliterator().hasCharacteristics(Spliterator.ORDERED)) {
             return elements;
         }
         List<@Nullable Object> sorted = new ArrayList<>(elements);
-        if (form instanceof TextAdapter text
+        if (adapter instanceof TextAdapter text
                 && Comparable.class.isAssignableFrom(text.type())
                 && text.type() != BigDecimal.class) {
             sorted.sort(Comparator.nullsFirst((one, other) -> ((Comparable<Object>) one).compareTo(other)));
         } else {
             IdentityHashMap<@Nullable Object, Bytes> written = new IdentityHashMap<>();
-            sorted.sort(Comparator.comparing(each -> written.computeIfAbsent(each, key -> JsonOutput.of(form, key))));
+            sorted.sort(
+                    Comparator.comparing(each -> written.computeIfAbsent(each, key -> JsonOutput.of(adapter, key))));
         }
         return sorted;
     }
@@ -124,7 +125,7 @@ sealed interface Frozen {
     final class OfMap extends AbstractMap<@Nullable Object, @Nullable Object> implements Frozen {
         private final Map<@Nullable Object, @Nullable Object> entries;
 
-        /** Takes over a map that keeps its order. */
+        /** Takes ownership of a map, which must have a stable iteration order. */
         OfMap(Map<?, ?> entries) {
             this.entries = Collections.unmodifiableMap(entries);
         }

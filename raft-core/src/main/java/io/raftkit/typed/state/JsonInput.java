@@ -65,17 +65,17 @@ final class JsonInput {
 
     void expectEnd() throws IOException {
         if (peek() != END) {
-            throw Mismatch.expected("its end");
+            throw Mismatch.expected("the end of the snapshot");
         }
     }
 
-    /** Enters an object or array. Returns whether it has content, and leaves it if not. */
+    /** Consumes the opening bracket. If the object or array is empty, also consumes its end and returns false. */
     boolean open(char opening, char closing) throws IOException {
         expect(opening);
         return !take(closing);
     }
 
-    /** Returns whether the object or array has more content, and leaves it if not. */
+    /** Consumes a comma and returns true, or consumes the closing bracket and returns false. */
     boolean next(char closing) throws IOException {
         if (take(',')) {
             return true;
@@ -135,7 +135,7 @@ final class JsonInput {
         return (char) code;
     }
 
-    /** Skips a value, and returns whether it is more than null, 0, false or empty. */
+    /** Skips a value, and returns whether it is anything other than null, 0, false or empty. */
     boolean skip() throws IOException {
         boolean isSet = false;
         int depth = 0;

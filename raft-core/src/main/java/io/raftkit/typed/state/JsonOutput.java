@@ -26,11 +26,11 @@ final class JsonOutput {
     }
 
     /** A small value as JSON. */
-    static Bytes of(TypeAdapter form, @Nullable Object value) {
+    static Bytes of(TypeAdapter adapter, @Nullable Object value) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         JsonOutput out = new JsonOutput(bytes, 64);
         try {
-            form.writeNullable(value, out, ReaderSchema.SELF);
+            adapter.writeNullable(value, out, ReaderSchema.SELF);
             out.drain();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

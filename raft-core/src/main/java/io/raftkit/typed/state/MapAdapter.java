@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 /** A map: an object if its keys can be names, and otherwise an array of pairs, {@code [[key,value],..]}. */
 record MapAdapter(MapKind kind, TypeAdapter key, TypeAdapter content) implements TypeAdapter {
     @Override
-    public void write(Object map, JsonOutput out, ReaderSchema audience) throws IOException {
-        ReaderSchema ofKeys = audience.keys();
-        ReaderSchema ofContent = audience.content();
+    public void write(Object map, JsonOutput out, ReaderSchema readerSchema) throws IOException {
+        ReaderSchema ofKeys = readerSchema.keys();
+        ReaderSchema ofContent = readerSchema.content();
         if (key instanceof TextAdapter name && !kind.hasNullKey(map)) {
             out.open('{');
             for (Map.Entry<?, ?> entry : kind.entries(map)) {

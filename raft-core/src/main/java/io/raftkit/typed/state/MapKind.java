@@ -5,7 +5,10 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** A class of maps. {@code PersistentMap} implements this in raft-snapshot, on which this module cannot depend. */
+/**
+ * The operations on one map implementation. {@code PersistentMap} implements this in raft-snapshot, on which this
+ * module cannot depend.
+ */
 public interface MapKind {
     /** Collects frozen keys and values. */
     interface Builder {
@@ -23,7 +26,7 @@ public interface MapKind {
 
     Builder builder();
 
-    /** At least the entries that a frozen map does not share with a previous one. */
+    /** Lists the entries that were added or changed since {@code previous}. May also include unchanged entries. */
     List<Changed> changes(Object map, Object previous);
 
     /** The entries, in an order that is the same on all nodes. */
@@ -31,6 +34,6 @@ public interface MapKind {
 
     boolean hasNullKey(Object map);
 
-    /** An immutable map whose keys and values have passed the functions, now or in an earlier call. */
+    /** Returns an immutable map, applying the functions to each key and value that is not already frozen. */
     Object freeze(Object map, UnaryOperator<@Nullable Object> keys, UnaryOperator<@Nullable Object> values);
 }

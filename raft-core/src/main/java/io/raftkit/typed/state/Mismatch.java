@@ -3,11 +3,11 @@ package io.raftkit.typed.state;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** A snapshot does not fit the declared type, or a state does not fit the version in force. */
+/** Thrown if a snapshot does not match the declared type, or if the active version could not read a state. */
 final class Mismatch extends IOException {
     private static final long serialVersionUID = 1;
 
-    /** What the state uses too early; null for another mismatch. */
+    /** The field, type or value that the state uses before its version is active; null for other mismatches. */
     private final @Nullable String addition;
 
     private final boolean hasPlace;
@@ -29,13 +29,13 @@ final class Mismatch extends IOException {
 
     static Mismatch notInForce(String what) {
         return new Mismatch(
-                "the state uses " + what + ", which the version in force cannot read."
+                "the state uses " + what + ", which the active application version cannot read."
                         + " Raise applicationVersion, and guard its use by context.applicationVersion()",
                 what,
                 false);
     }
 
-    /** Names the innermost field. Outer fields pass it on. */
+    /** Adds the field to the message, unless the message already names a more deeply nested field. */
     Mismatch in(Label field) {
         if (hasPlace) {
             return this;

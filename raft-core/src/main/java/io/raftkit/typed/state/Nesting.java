@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionException;
 
 /**
  * Lets one recursion over a state go to any depth, by continuing on a new thread before the stack is full. Commands can
- * build a chain of records one link at a time, so no limit would hold.
+ * build a chain of records one link at a time, so a valid state could exceed any fixed depth limit.
  */
 final class Nesting {
     private static final int LEVELS_ON_CALLER = 128;

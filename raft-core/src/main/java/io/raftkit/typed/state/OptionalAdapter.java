@@ -24,8 +24,8 @@ record OptionalAdapter(Object empty, TypeAdapter content) implements TypeAdapter
     }
 
     @Override
-    public void write(Object value, JsonOutput out, ReaderSchema audience) throws IOException {
-        content.writeNullable(unwrap(value), out, audience);
+    public void write(Object value, JsonOutput out, ReaderSchema readerSchema) throws IOException {
+        content.writeNullable(unwrap(value), out, readerSchema);
     }
 
     @Override

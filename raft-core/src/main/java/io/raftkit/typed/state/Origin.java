@@ -1,10 +1,12 @@
 package io.raftkit.typed.state;
 
 /**
- * Which version a snapshot is of.
+ * The application version that a snapshot was written for.
  *
- * @param version the version in force at its last entry; 0 if its shape is recorded, so that no codec has written it
- * @param isEarlier whether its version is below this node's. Only then is an unknown field a removed one
+ * @param version the active version at the snapshot's last entry; 0 if the state's schema is recorded, which means that
+ *     {@code JsonCodec} did not write the snapshot
+ * @param isEarlier whether the snapshot's version is below this node's. Only then is an unknown field treated as
+ *     removed
  */
 record Origin(int version, boolean isEarlier) {
     /** Outside a node, as in a unit test. */

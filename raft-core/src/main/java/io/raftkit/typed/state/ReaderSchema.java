@@ -2,21 +2,21 @@ package io.raftkit.typed.state;
 
 import org.jspecify.annotations.Nullable;
 
-/** What the readers of a snapshot know of the type at one place in the state. */
+/** The schema that the readers of a snapshot, which may run an older version, have for one position in the state. */
 interface ReaderSchema {
     /** Readers with this node's own types. */
     ReaderSchema SELF = Label::name;
 
-    /** The name by which they know a field, a subtype or a constant; null if they do not know it. */
+    /** The readers' name for a field, a subtype or a constant; null if the readers do not know it. */
     @Nullable
     String nameOf(Label label);
 
-    /** What they know of the field or subtype with a name that {@link #nameOf} has returned. */
+    /** The readers' schema for a field or subtype, by the name that {@link #nameOf} returned. */
     default ReaderSchema member(String name) {
         return this;
     }
 
-    /** What they know of the elements of a collection, or the values of a map. */
+    /** The readers' schema for the elements of a collection, or the values of a map. */
     default ReaderSchema content() {
         return this;
     }
@@ -25,8 +25,8 @@ interface ReaderSchema {
         return this;
     }
 
-    /** A simple value as their type writes it, which may be narrower; null if that does not hold the value. */
-    default @Nullable String narrow(SimpleAdapter form, String text) {
+    /** Converts a scalar's text to the readers' type, which may be narrower; null if the value does not fit. */
+    default @Nullable String narrow(SimpleAdapter adapter, String text) {
         return text;
     }
 
@@ -47,9 +47,10 @@ interface ReaderSchema {
     }
 
     /**
-     * Readers whose shape is not recorded, judged by annotations.
+     * Infers the readers' schema from annotations, for when no schema is recorded.
      *
-     * @param isEarlier whether their version is below this node's. They know an alias then, as a name or an alias
+     * @param isEarlier whether the readers' version is below this node's. A renamed field is then written under its
+     *     first alias, which older readers know
      */
     record OfVersion(int version, boolean isEarlier) implements ReaderSchema {
         @Override

@@ -14,10 +14,11 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record, written as an object.
+ * Encodes a record as a JSON object.
  *
- * <p>Several methods take the record at the same place in the <em>initial</em> state, if only records lead there. A
- * field that a snapshot lacks gets its value from it, because that is what a member has which replays the whole log.
+ * <p>Several methods take {@code initial}: the record at the same position in the initial state, or null if the path to
+ * it is not made of records only. A field that is missing from a snapshot gets its value from {@code initial}, because
+ * a member that replays the whole log would have that value too.
  */
 final class RecordAdapter implements TypeAdapter {
     private final Constructor<?> constructor;
@@ -53,7 +54,7 @@ final class RecordAdapter implements TypeAdapter {
         return labels;
     }
 
-    /** Finds out whether the constructor has a default for a field, from arguments that it accepts. */
+    /** Tests whether the constructor replaces null in a field by a default. {@code example} holds valid arguments. */
     void findDefault(int field, @Nullable Object[] example) {
         @Nullable Object[] values = example.clone();
         values[field] = null;
@@ -94,7 +95,7 @@ final class RecordAdapter implements TypeAdapter {
         return freeze(record, null, nesting);
     }
 
-    /** Skips the fields that it shares with {@code previous}, which is frozen. */
+    /** Makes a record immutable. Skips fields that are shared with {@code previous}, which is already frozen. */
     Object freeze(Object record, @Nullable Object previous, Nesting nesting) {
         return isAlwaysFrozen() ? record : nesting.descend(() -> freezeFields(record, previous, nesting));
     }
@@ -118,28 +119,33 @@ final class RecordAdapter implements TypeAdapter {
     }
 
     @Override
-    public void write(Object record, JsonOutput out, ReaderSchema audience) throws IOException {
-        write(this, record, null, out, audience);
+    public void write(Object record, JsonOutput out, ReaderSchema readerSchema) throws IOException {
+        write(this, record, null, out, readerSchema);
     }
 
-    /** Writes a value of any type, and passes the initial one on if it is a record. */
+    /** Writes a value of any type. {@code initial} is used only for records. */
     static void write(
-            TypeAdapter form, @Nullable Object value, @Nullable Object initial, JsonOutput out, ReaderSchema audience)
+            TypeAdapter adapter,
+            @Nullable Object value,
+            @Nullable Object initial,
+            JsonOutput out,
+            ReaderSchema readerSchema)
             throws IOException {
-        if (value != null && form instanceof RecordAdapter record) {
+        if (value != null && adapter instanceof RecordAdapter record) {
             out.open('{');
-            record.writeRest(value, initial, out, audience);
+            record.writeRest(value, initial, out, readerSchema);
         } else {
-            form.writeNullable(value, out, audience);
+            adapter.writeNullable(value, out, readerSchema);
         }
     }
 
     /** Writes the fields, and closes the object. */
-    void writeRest(Object record, @Nullable Object initial, JsonOutput out, ReaderSchema audience) throws IOException {
+    void writeRest(Object record, @Nullable Object initial, JsonOutput out, ReaderSchema readerSchema)
+            throws IOException {
         out.nesting().descend(() -> {
-            forKnownFields(record, initial, audience, (i, name) -> {
+            forKnownFields(record, initial, readerSchema, (i, name) -> {
                 out.name(name);
-                write(parts.get(i), get(record, i), get(initial, i), out, audience.member(name));
+                write(parts.get(i), get(record, i), get(initial, i), out, readerSchema.member(name));
             });
             return record;
         });
@@ -150,12 +156,12 @@ final class RecordAdapter implements TypeAdapter {
         void visit(int index, String name) throws IOException;
     }
 
-    /** Visits the fields that an audience knows, and fails if another one is in use. */
-    void forKnownFields(Object record, @Nullable Object initial, ReaderSchema audience, FieldVisitor visitor)
+    /** Visits the fields that the readers know, and fails if any other field is in use. */
+    void forKnownFields(Object record, @Nullable Object initial, ReaderSchema readerSchema, FieldVisitor visitor)
             throws IOException {
         boolean isComplete = true;
         for (int i = 0; i < labels.size(); i++) {
-            String name = audience.nameOf(labels.get(i));
+            String name = readerSchema.nameOf(labels.get(i));
             if (name == null) {
                 isComplete = false;
                 continue;
@@ -167,14 +173,14 @@ final class RecordAdapter implements TypeAdapter {
             }
         }
         if (!isComplete) {
-            requireNoLoss(record, initial, audience);
+            requireNoLoss(record, initial, readerSchema);
         }
     }
 
-    /** Checks that the fields which were left out come back equal. The constructor may give them defaults. */
-    private void requireNoLoss(Object record, @Nullable Object initial, ReaderSchema audience) throws Mismatch {
+    /** Checks that a restore would give the omitted fields their current values, including constructor defaults. */
+    private void requireNoLoss(Object record, @Nullable Object initial, ReaderSchema readerSchema) throws Mismatch {
         int[] omitted = IntStream.range(0, labels.size())
-                .filter(i -> audience.nameOf(labels.get(i)) == null)
+                .filter(i -> readerSchema.nameOf(labels.get(i)) == null)
                 .toArray();
         @Nullable Object[] values = values(record);
         for (int i : omitted) {
@@ -193,15 +199,17 @@ final class RecordAdapter implements TypeAdapter {
         return readRest(in.open('{', '}'), null, in);
     }
 
-    /** Reads a value of any type, and passes the initial one on if it is a record. */
-    static @Nullable Object read(TypeAdapter form, @Nullable Object initial, JsonInput in) throws IOException {
+    /** Reads a value of any type. {@code initial} is used only for records. */
+    static @Nullable Object read(TypeAdapter adapter, @Nullable Object initial, JsonInput in) throws IOException {
         if (in.takeNull()) {
-            if (form instanceof SimpleAdapter simple && simple.type().isPrimitive()) {
+            if (adapter instanceof SimpleAdapter simple && simple.type().isPrimitive()) {
                 throw Mismatch.expected(simple.type() + ", but found null");
             }
             return null;
         }
-        return form instanceof RecordAdapter record ? record.readRest(in.open('{', '}'), initial, in) : form.read(in);
+        return adapter instanceof RecordAdapter record
+                ? record.readRest(in.open('{', '}'), initial, in)
+                : adapter.read(in);
     }
 
     /** Reads the fields, and the end of the object. */
@@ -262,8 +270,8 @@ final class RecordAdapter implements TypeAdapter {
             Object record = create(values);
             return usesDefault(values) ? freeze(record, new Nesting()) : record;
         } catch (IllegalArgumentException e) {
-            Mismatch refusal =
-                    new Mismatch(e.getMessage() + ". It must accept all stored values, and new fields unset");
+            Mismatch refusal = new Mismatch(
+                    e.getMessage() + ". It must accept all stored values, and null, 0 or false for new fields");
             refusal.initCause(e);
             throw refusal;
         }
@@ -273,7 +281,7 @@ final class RecordAdapter implements TypeAdapter {
         return !defaulted.isEmpty() && defaulted.stream().anyMatch(i -> values[i] == null);
     }
 
-    /** Creates a record in which collections are empty instead of null, unless its constructor decides that. */
+    /** Creates a record. Null collections become empty, unless the constructor has a default or rejects empty ones. */
     Object create(@Nullable Object[] values) {
         try {
             return construct(values, part -> true);
@@ -311,7 +319,7 @@ final class RecordAdapter implements TypeAdapter {
         return values;
     }
 
-    /** Reads the field itself: an accessor may return something else than the constructor needs. */
+    /** Reads the field directly, because an overridden accessor may return a different value. */
     @Nullable
     Object get(@Nullable Object record, int index) {
         try {

@@ -5,7 +5,7 @@ import io.raftkit.typed.json.StateRules;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Readers with a recorded shape. It has no conflict with this node's, or the node would not have started. */
+/** The schema that the cluster has recorded. It is compatible with this node's, or the node would not have started. */
 record RecordedReaderSchema(Schema schema, Schema.Node type) implements ReaderSchema {
     @Override
     public @Nullable String nameOf(Label label) {
@@ -40,24 +40,24 @@ record RecordedReaderSchema(Schema schema, Schema.Node type) implements ReaderSc
     }
 
     @Override
-    public @Nullable String narrow(SimpleAdapter form, String text) {
+    public @Nullable String narrow(SimpleAdapter adapter, String text) {
         if (type.kind() == Schema.Kind.ENUM) {
             return type.has(text, Schema.Role.PLAIN) ? text : null;
         }
         SimpleAdapter theirs = SimpleAdapter.named(type.name());
-        if (theirs == null || theirs.parser().equals(form.parser())) {
+        if (theirs == null || theirs.parser().equals(adapter.parser())) {
             return text;
         }
         try {
-            String narrowed = form.isQuoted() ? text : whole(text);
+            String narrowed = adapter.isQuoted() ? text : whole(text);
             theirs.parse(narrowed);
-            return form.parse(narrowed).equals(form.parse(text)) ? narrowed : null;
+            return adapter.parse(narrowed).equals(adapter.parse(text)) ? narrowed : null;
         } catch (IOException | NumberFormatException e) {
             return null;
         }
     }
 
-    /** Only whole numbers can be widened. A double writes them as 5.0 or 1.0E7. */
+    /** Converts text such as 5.0 or 1.0E7 to an integer. The narrower type of a widened number is always an integer. */
     private static String whole(String number) {
         return number.contains(".") ? Long.toString((long) Double.parseDouble(number)) : number;
     }

@@ -13,20 +13,20 @@ record SealedAdapter(Class<?> type, List<Class<?>> classes, List<Label> labels, 
     }
 
     @Override
-    public void write(Object value, JsonOutput out, ReaderSchema audience) throws IOException {
+    public void write(Object value, JsonOutput out, ReaderSchema readerSchema) throws IOException {
         int index = indexOf(value);
-        String name = audience.require(labels.get(index));
+        String name = readerSchema.require(labels.get(index));
         if (parts.get(index) instanceof RecordAdapter record) {
             out.open('{');
             out.name(TAG);
             out.string(name);
-            record.writeRest(value, null, out, audience.member(name));
+            record.writeRest(value, null, out, readerSchema.member(name));
         } else {
             out.open('[');
             out.next();
             out.string(name);
             out.next();
-            parts.get(index).write(value, out, audience.member(name));
+            parts.get(index).write(value, out, readerSchema.member(name));
             out.close(']');
         }
     }

@@ -21,15 +21,15 @@ import org.jspecify.annotations.Nullable;
  * Numbers, texts, times and the like.
  *
  * @param isQuoted whether JSON has it as a string
- * @param example a written value; for a primitive, the initial one of a field
+ * @param example an encoded sample value; for a primitive, its default value
  */
 record SimpleAdapter(
         Class<?> type, boolean isQuoted, Function<Object, String> writer, Function<String, ?> parser, String example)
         implements TextAdapter {
     private static final Set<String> NOT_FINITE = Set.of("NaN", "Infinity", "-Infinity");
     private static final Map<Class<?>, SimpleAdapter> ALL = all();
-    private static final Map<String, SimpleAdapter> BY_NAME =
-            ALL.values().stream().collect(Collectors.toMap(form -> form.type.getSimpleName(), form -> form));
+    private static final Map<String, SimpleAdapter> BY_NAME = ALL.values().stream()
+            .collect(Collectors.toMap(adapter -> adapter.type.getSimpleName(), adapter -> adapter));
 
     static @Nullable SimpleAdapter named(String simpleName) {
         return BY_NAME.get(simpleName);
@@ -41,7 +41,7 @@ record SimpleAdapter(
 
     private static Map<Class<?>, SimpleAdapter> all() {
         Map<Class<?>, SimpleAdapter> all = new HashMap<>();
-        for (SimpleAdapter form : List.of(
+        for (SimpleAdapter adapter : List.of(
                 number(byte.class, Byte::valueOf),
                 number(short.class, Short::valueOf),
                 number(int.class, Integer::valueOf),
@@ -57,9 +57,9 @@ record SimpleAdapter(
                 string(UUID.class, UUID::fromString, "0-0-0-0-0"),
                 string(URI.class, URI::create, "a"),
                 string(Currency.class, Currency::getInstance, "EUR"))) {
-            Class<?> boxed = MethodType.methodType(form.type).wrap().returnType();
-            all.put(boxed, new SimpleAdapter(boxed, form.isQuoted, form.writer, form.parser, form.example));
-            all.put(form.type, form);
+            Class<?> boxed = MethodType.methodType(adapter.type).wrap().returnType();
+            all.put(boxed, new SimpleAdapter(boxed, adapter.isQuoted, adapter.writer, adapter.parser, adapter.example));
+            all.put(adapter.type, adapter);
         }
         for (Scalar<?> each : Scalar.ALL) {
             all.put(each.type(), new SimpleAdapter(each.type(), true, each::write, each.parser(), each.example()));
@@ -83,8 +83,8 @@ record SimpleAdapter(
     }
 
     @Override
-    public String text(Object value, ReaderSchema audience) throws IOException {
-        String text = audience.narrow(this, writer.apply(value));
+    public String text(Object value, ReaderSchema readerSchema) throws IOException {
+        String text = readerSchema.narrow(this, writer.apply(value));
         if (text == null) {
             throw Mismatch.notInForce("a value that needs the type " + type.getSimpleName());
         }
@@ -101,8 +101,8 @@ record SimpleAdapter(
     }
 
     @Override
-    public void write(Object value, JsonOutput out, ReaderSchema audience) throws IOException {
-        String text = text(value, audience);
+    public void write(Object value, JsonOutput out, ReaderSchema readerSchema) throws IOException {
+        String text = text(value, readerSchema);
         if (isQuoted || NOT_FINITE.contains(text)) {
             out.string(text);
         } else {

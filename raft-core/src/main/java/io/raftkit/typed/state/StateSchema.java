@@ -11,7 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Describes a {@link TypeAdapter}. The order of declarations in the source does not matter. */
+/** Builds the schema of a {@link TypeAdapter}. The order of declarations in the source does not matter. */
 final class StateSchema {
     private final Schema.Builder types = new Schema.Builder();
 
@@ -23,45 +23,45 @@ final class StateSchema {
         return schema.types.build();
     }
 
-    private int add(TypeAdapter form) {
-        return form instanceof OptionalAdapter optional
+    private int add(TypeAdapter adapter) {
+        return adapter instanceof OptionalAdapter optional
                 ? add(optional.content())
-                : types.add(form, () -> describe(form));
+                : types.add(adapter, () -> describe(adapter));
     }
 
-    private Node describe(TypeAdapter form) {
-        if (form instanceof SimpleAdapter simple) {
+    private Node describe(TypeAdapter adapter) {
+        if (adapter instanceof SimpleAdapter simple) {
             return StateRules.scalar(simple.type());
         }
-        if (form instanceof CollectionAdapter collection) {
+        if (adapter instanceof CollectionAdapter collection) {
             Map<String, Part> parts = Map.of(StateRules.CONTENT, part(collection.content()));
             return collection.isSet() ? new Node(Kind.SET, "Set", "", parts) : new Node(Kind.LIST, "List", "", parts);
         }
-        if (form instanceof MapAdapter map) {
+        if (adapter instanceof MapAdapter map) {
             return new Node(
                     Kind.MAP,
                     "Map",
                     "",
                     Map.of(StateRules.CONTENT, part(map.content()), StateRules.KEY, part(map.key())));
         }
-        if (form instanceof EnumAdapter choice) {
-            return new Node(Kind.ENUM, choice.type().getSimpleName(), "", named(choice.labels(), form));
+        if (adapter instanceof EnumAdapter choice) {
+            return new Node(Kind.ENUM, choice.type().getSimpleName(), "", named(choice.labels(), adapter));
         }
-        if (form instanceof SealedAdapter union) {
+        if (adapter instanceof SealedAdapter union) {
             return new Node(
                     Kind.UNION,
                     union.type().getSimpleName(),
                     StateRules.TAG_FIELD + SealedAdapter.TAG,
-                    named(union.labels(), form));
+                    named(union.labels(), adapter));
         }
-        RecordAdapter record = (RecordAdapter) form;
-        Map<String, Part> parts = named(record.labels(), form);
+        RecordAdapter record = (RecordAdapter) adapter;
+        Map<String, Part> parts = named(record.labels(), adapter);
         record.removed().forEach(name -> parts.putIfAbsent(name, Part.of(Role.IGNORED)));
         return new Node(Kind.RECORD, record.type().getSimpleName(), "", parts);
     }
 
-    private Part part(TypeAdapter form) {
-        return new Part(Role.PLAIN, add(form), "");
+    private Part part(TypeAdapter adapter) {
+        return new Part(Role.PLAIN, add(adapter), "");
     }
 
     private Map<String, Part> named(List<Label> labels, TypeAdapter owner) {

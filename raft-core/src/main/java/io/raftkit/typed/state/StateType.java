@@ -16,12 +16,12 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The type of a declared state, with its initial and its present value. Thread-safe but for the latter. */
-@SuppressWarnings("unchecked") // the form returns values of the type
+/** The type of a declared state, with its initial and current value. Thread-safe, except for the current value. */
+@SuppressWarnings("unchecked") // the adapter returns values of type S
 public final class StateType<S> implements DescribedState {
     private static final int BUFFER_BYTES = 32 << 10;
 
-    private final TypeAdapter form;
+    private final TypeAdapter adapter;
     private final @Nullable FormerState former;
     private final Schema.Decoder shapes = new Schema.Decoder(Schema.JSON);
     private final Schema schema;
@@ -29,11 +29,11 @@ public final class StateType<S> implements DescribedState {
     private final S initial;
     private S current;
 
-    /** Throws {@link IllegalArgumentException} if values of the type would not come back equal. */
+    /** Throws {@link IllegalArgumentException} if a snapshot could not restore values of the type unchanged. */
     public StateType(Type type, S initial) {
-        this.form = TypeAdapters.of(type);
-        this.former = FormerState.of(form);
-        this.schema = StateSchema.of(form);
+        this.adapter = TypeAdapters.of(type);
+        this.former = FormerState.of(adapter);
+        this.schema = StateSchema.of(adapter);
         this.shape = schema.encode(Schema.JSON);
         this.initial = freeze(initial, null);
         this.current = this.initial;
@@ -52,7 +52,7 @@ public final class StateType<S> implements DescribedState {
                 .orElse(List.of());
     }
 
-    /** A state is never one encoded value: {@link #write} finds its losses. */
+    /** Not supported: a state is streamed, and {@link #write} detects data loss while writing. */
     @Override
     public Optional<Change> lossAt(Bytes value, Bytes shapeOfReader) {
         throw new UnsupportedOperationException("only commands are checked for losses");
@@ -80,7 +80,7 @@ public final class StateType<S> implements DescribedState {
     @Override
     public Optional<String> additionUsedSince(Object earlier, SnapshotScope scope) {
         try {
-            new ChangeCheck().check(form, current, earlier, initial, audience(scope));
+            new ChangeCheck().check(adapter, current, earlier, initial, readerSchema(scope));
             return Optional.empty();
         } catch (IOException e) {
             String addition = e instanceof Mismatch mismatch ? mismatch.addition() : null;
@@ -93,21 +93,21 @@ public final class StateType<S> implements DescribedState {
         Objects.requireNonNull(state, "a declared state must not be null");
         Nesting nesting = new Nesting();
         return (S)
-                (form instanceof RecordAdapter record
+                (adapter instanceof RecordAdapter record
                         ? record.freeze(state, previous, nesting)
-                        : form.freeze(state, nesting));
+                        : adapter.freeze(state, nesting));
     }
 
-    /** Writes a frozen state so that the version in force can read it. Leaves the stream open. */
+    /** Writes a frozen state so that the active application version can read it. Leaves the stream open. */
     public void write(S state, OutputStream target, @Nullable SnapshotScope scope) throws IOException {
         JsonOutput out = new JsonOutput(target, BUFFER_BYTES);
         if (former != null && scope != null && isBefore(former, scope)) {
-            former.write(state, initial, out, audience(scope));
+            former.write(state, initial, out, readerSchema(scope));
         } else {
             if (former != null) {
                 target.write(FormerState.RECORD_MARK);
             }
-            RecordAdapter.write(form, state, initial, out, scope == null ? ReaderSchema.SELF : audience(scope));
+            RecordAdapter.write(adapter, state, initial, out, scope == null ? ReaderSchema.SELF : readerSchema(scope));
         }
         out.drain();
     }
@@ -119,7 +119,7 @@ public final class StateType<S> implements DescribedState {
                 .orElse(scope.versionInForce() < conversion.version());
     }
 
-    private ReaderSchema audience(SnapshotScope scope) {
+    private ReaderSchema readerSchema(SnapshotScope scope) {
         return former != null && isBefore(former, scope) ? former.wrap(readers(scope)) : readers(scope);
     }
 
@@ -140,7 +140,9 @@ public final class StateType<S> implements DescribedState {
         if (former != null && !in.isAt(FormerState.RECORD_MARK) && (scope == null || isBefore(former, scope))) {
             state = former.read(initial, in);
         } else {
-            state = form instanceof RecordAdapter ? RecordAdapter.read(form, initial, in) : form.readNullable(in);
+            state = adapter instanceof RecordAdapter
+                    ? RecordAdapter.read(adapter, initial, in)
+                    : adapter.readNullable(in);
         }
         if (state == null) {
             throw Mismatch.expected("a state, but found null");

@@ -6,7 +6,7 @@ import java.io.IOException;
 sealed interface TextAdapter extends TypeAdapter permits SimpleAdapter, EnumAdapter {
     Class<?> type();
 
-    String text(Object value, ReaderSchema audience) throws IOException;
+    String text(Object value, ReaderSchema readerSchema) throws IOException;
 
     Object parse(String text) throws IOException;
 

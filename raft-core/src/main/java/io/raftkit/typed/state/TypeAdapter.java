@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** How the values of one declared type are frozen, written and read. Its callers deal with null. */
+/** Freezes (makes immutable), writes and reads the values of one declared type. Callers handle null. */
 sealed interface TypeAdapter
         permits TextAdapter, OptionalAdapter, CollectionAdapter, MapAdapter, RecordAdapter, SealedAdapter {
-    void write(Object value, JsonOutput out, ReaderSchema audience) throws IOException;
+    void write(Object value, JsonOutput out, ReaderSchema readerSchema) throws IOException;
 
     Object read(JsonInput in) throws IOException;
 
-    /** Returns the value as a snapshot would restore it, with unmodifiable collections; itself if it is so already. */
+    /** Returns the value as a snapshot would restore it, with unmodifiable collections; may return the same object. */
     default Object freeze(Object value, Nesting nesting) {
         return value;
     }
@@ -35,10 +35,10 @@ sealed interface TypeAdapter
         return false;
     }
 
-    default void writeNullable(@Nullable Object value, JsonOutput out, ReaderSchema audience) throws IOException {
+    default void writeNullable(@Nullable Object value, JsonOutput out, ReaderSchema readerSchema) throws IOException {
         if (value != null) {
-            write(value, out, audience);
-        } else if (audience.readsNull()) {
+            write(value, out, readerSchema);
+        } else if (readerSchema.readsNull()) {
             out.literal("null");
         } else {
             throw Mismatch.notInForce("null");

@@ -23,11 +23,11 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Finds the {@link TypeAdapter} of a type, and refuses every type that is not known to come back equal. */
+/** Builds the {@link TypeAdapter} for a type. Rejects any type that a snapshot might not restore unchanged. */
 final class TypeAdapters {
     private static final String PERSISTENT_MAP = "io.raftkit.snapshot.PersistentMap";
 
-    /** Ends the analysis of a record such as {@code Nest<T>(Nest<List<T>> inner)}. */
+    /** Stops the endless expansion of a recursive generic record such as {@code Nest<T>(Nest<List<T>> inner)}. */
     private static final int MAX_TYPE_DEPTH = 100;
 
     private record Applied(Class<?> type, List<TypeAdapter> arguments) {}
@@ -38,10 +38,10 @@ final class TypeAdapters {
     private TypeAdapters() {}
 
     static TypeAdapter of(Type type) {
-        TypeAdapters forms = new TypeAdapters();
-        TypeAdapter form = forms.of(type, Map.of(), "the state");
-        forms.records.values().forEach(ConstructorCheck::run);
-        return form;
+        TypeAdapters adapters = new TypeAdapters();
+        TypeAdapter adapter = adapters.of(type, Map.of(), "the state");
+        adapters.records.values().forEach(ConstructorCheck::run);
+        return adapter;
     }
 
     static IllegalArgumentException refusal(String place, String reason) {
@@ -119,7 +119,7 @@ final class TypeAdapters {
         if (type.isInterface() && type.isSealed()) {
             return ofSealed(type, arguments, place);
         }
-        throw refusal(place, "needs " + type.getTypeName() + ". " + remedy(type));
+        throw refusal(place, "uses the unsupported type " + type.getTypeName() + ". " + remedy(type));
     }
 
     private static String remedy(Class<?> type) {
@@ -179,35 +179,35 @@ final class TypeAdapters {
             }
         }
         List<TypeAdapter> parts = new ArrayList<>();
-        RecordAdapter form = new RecordAdapter(open(constructor, type), fields, distinct(labels), removed, parts);
-        records.put(new Applied(type, arguments), form);
+        RecordAdapter adapter = new RecordAdapter(open(constructor, type), fields, distinct(labels), removed, parts);
+        records.put(new Applied(type, arguments), adapter);
         Map<Type, TypeAdapter> variables = bind(type.getTypeParameters(), arguments);
         for (int i = 0; i < components.length; i++) {
             parts.add(
                     of(components[i].getGenericType(), variables, labels.get(i).description()));
         }
         depth--;
-        return form;
+        return adapter;
     }
 
     private TypeAdapter ofSealed(Class<?> type, List<TypeAdapter> arguments, String place) {
-        SealedAdapter form = new SealedAdapter(type, new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
-        addSubtypes(form, new Applied(type, arguments), 0, place);
-        return new SealedAdapter(type, form.classes(), distinct(form.labels()), form.parts());
+        SealedAdapter adapter = new SealedAdapter(type, new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        addSubtypes(adapter, new Applied(type, arguments), 0, place);
+        return new SealedAdapter(type, adapter.classes(), distinct(adapter.labels()), adapter.parts());
     }
 
-    private void addSubtypes(SealedAdapter form, Applied applied, int since, String place) {
+    private void addSubtypes(SealedAdapter adapter, Applied applied, int since, String place) {
         Class<?> type = applied.type();
         String name = type.getSimpleName();
         Label label = annotations(name, type).label(name, since, "the type " + name);
         if (type.isInterface() && type.isSealed()) {
             for (Class<?> subtype : type.getPermittedSubclasses()) {
-                addSubtypes(form, specialize(applied, subtype, place), label.since(), place);
+                addSubtypes(adapter, specialize(applied, subtype, place), label.since(), place);
             }
-        } else if (!form.classes().contains(type)) {
-            form.classes().add(type);
-            form.labels().add(label);
-            form.parts().add(ofClass(type, applied.arguments(), place));
+        } else if (!adapter.classes().contains(type)) {
+            adapter.classes().add(type);
+            adapter.labels().add(label);
+            adapter.parts().add(ofClass(type, applied.arguments(), place));
         }
     }
 
@@ -257,7 +257,8 @@ final class TypeAdapters {
         Set<String> names = new HashSet<>();
         for (Label label : labels) {
             if (!names.add(label.name()) || !label.aliases().stream().allMatch(names::add)) {
-                throw refusal(label.description(), "has the name or alias of another. Rename one");
+                throw refusal(
+                        label.description(), "has a JSON name or alias that is already in use. Choose a unique name");
             }
         }
         return List.copyOf(labels);
