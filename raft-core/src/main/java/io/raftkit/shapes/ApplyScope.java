@@ -1,6 +1,9 @@
 package io.raftkit.shapes;
 
-/** Tells the codecs that a thread applies an entry or restores a snapshot, where all releases must act alike. */
+/**
+ * Marks a thread that is applying an entry or restoring a snapshot. Codecs skip their newer checks on such a thread,
+ * because all releases must produce the same state.
+ */
 public final class ApplyScope {
     private static final ThreadLocal<boolean[]> ENTERED = ThreadLocal.withInitial(() -> new boolean[1]);
 

@@ -1,22 +1,23 @@
 package io.raftkit.shapes;
 
 /**
- * A difference between two shapes, or between a value and a shape.
+ * A difference between two schemas, or between a value and a schema.
  *
- * @param text what differs, such as "the field Deposit.note"; for a conflict, also how to mend it. Quotes no value
+ * @param text describes the difference, such as "the field Deposit.note", and for a conflict also the fix. It never
+ *     quotes application data
  */
 public record Change(Kind kind, String text) {
-    /** How a reader with the later shape fares with values of the earlier one. */
+    /** The effect on a reader that has the newer schema and reads values of the older schema. */
     public enum Kind {
-        /** It has a further field, type or constant, or a wider type, and reads all values. */
+        /** The reader has an additional field, type or constant, or a wider type. It can read all old values. */
         ADDITION,
-        /** It lacks a field that it declares as removed, and ignores it. */
+        /** The reader declares a field as removed, and ignores the field. */
         IGNORED_FIELD,
-        /** It lacks a field, which it ignores only in values of earlier versions. */
+        /** The reader lacks a field, and ignores the field only in values from earlier application versions. */
         LOST_FIELD,
-        /** It lacks a type, a constant or a range of numbers, and cannot read values that use them. */
+        /** The reader lacks a type, a constant or a range of numbers, and cannot read values that use them. */
         LOST_VALUE,
-        /** It would read values wrongly: a field looks renamed, or its type has changed. */
+        /** The reader would misread old values: a field looks renamed, or its type has changed. */
         CONFLICT
     }
 }

@@ -7,8 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the layer that reads a command, and the bytes that reach it. Wrappers may route and unpack commands, and only
- * {@link StateMachine#check} passes through them without changing the state.
+ * Finds out which nested state machine (layer) would decode a command, and which bytes it would receive. Wrappers may
+ * route and unpack commands, so the probe calls {@link StateMachine#check}: no other call sends a command through the
+ * wrappers without changing the state.
  */
 public final class CommandProbe {
     private static final ThreadLocal<@Nullable List<Arrival>> CURRENT = new ThreadLocal<>();
@@ -18,7 +19,7 @@ public final class CommandProbe {
 
     private CommandProbe() {}
 
-    /** Nothing arrives if a wrapper refuses the command. */
+    /** Returns the layers that the command reaches; empty if a wrapper rejects the command. */
     public static List<Arrival> arrivals(StateMachine machine, Bytes command) {
         List<Arrival> arrivals = new ArrayList<>();
         CURRENT.set(arrivals);
@@ -32,7 +33,7 @@ public final class CommandProbe {
         }
     }
 
-    /** Whether this thread only probes, so that the layer need not check the command. */
+    /** If this thread is probing, records the arrival and returns true. The layer then skips its real check. */
     public static boolean intercepts(SchemaProvider layer, Bytes command) {
         List<Arrival> arrivals = CURRENT.get();
         return arrivals != null && arrivals.add(new Arrival(layer, command));

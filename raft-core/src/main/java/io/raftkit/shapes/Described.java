@@ -4,17 +4,17 @@ import io.raftkit.model.Bytes;
 import java.util.List;
 import java.util.Optional;
 
-/** A type of commands or of a state that knows its shape: the names and types of its records and fields. Thread-safe. */
+/** A command type or state type with a known schema: the names and types of its records and fields. Thread-safe. */
 public interface Described {
-    /** The encoded shape. It is stored, and equal for equal types on every JVM. */
+    /** The encoded schema. It is stored, and equal for equal types on every JVM. */
     Bytes shape();
 
-    /** How this type differs from a recorded shape; nothing if that is of another format, and cannot be compared. */
+    /** Lists how this type differs from a recorded schema; empty if the two use different formats. */
     List<Change> changesSince(Bytes recorded);
 
     /**
-     * The gravest loss of a reader with the given shape, which may be this type's own, at an encoded value. A field
-     * that is null is no loss.
+     * Returns the most severe data loss that occurs if {@code value} is read with the schema {@code shapeOfReader},
+     * which may be this type's own schema. Dropping a null field does not count as a loss.
      */
     Optional<Change> lossAt(Bytes value, Bytes shapeOfReader);
 }

@@ -17,12 +17,12 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/** The shape of a codec's values as a graph of types. The first is the root. FORMATS.md has the encoding. */
+/** The structure of a codec's values, as a graph of types. Node 0 is the root. FORMATS.md describes the encoding. */
 public record Schema(List<Node> nodes) {
-    /** The first byte of a shape of JSON. A changed encoding takes a new number. */
+    /** The first byte of an encoded JSON schema. Any change to the encoding needs a new number. */
     public static final int JSON = 1;
 
-    /** The first byte of a shape of protobuf messages. */
+    /** The first byte of an encoded protobuf schema. */
     public static final int PROTOBUF = 2;
 
     private static final List<Kind> KINDS = List.of(Kind.values());
@@ -40,17 +40,17 @@ public record Schema(List<Node> nodes) {
         MAP
     }
 
-    /** What a reader does with a name. The ordinals are stored. */
+    /** How a reader treats a named part of a type. The ordinals are stored. */
     public enum Role {
-        /** Reads it. */
+        /** The part is read if it is present. */
         PLAIN,
-        /** Reads it, and refuses a value without it. */
+        /** The part is read, and a value that lacks it is rejected. */
         REQUIRED,
-        /** Reads it as the part that the detail names. */
+        /** The name is an alias of another part, whose name is in {@link Part#detail}. */
         ALIAS,
-        /** Skips it, because it is declared as removed. */
+        /** The part is skipped, because it is declared as removed. */
         IGNORED,
-        /** Skips it, because it is a getter without a field. */
+        /** The part is skipped, because it comes from a getter without a field. */
         DERIVED
     }
 
@@ -61,13 +61,13 @@ public record Schema(List<Node> nodes) {
             return new Part(role, -1, "");
         }
 
-        /** Whether a reader takes its value. */
+        /** Whether a reader uses this part instead of skipping it. */
         public boolean isRead() {
             return role != Role.IGNORED && role != Role.DERIVED;
         }
     }
 
-    /** A type. Its name serves only messages; the meaning of its detail depends on format and kind. */
+    /** A type. The name is for messages. The meaning of {@code detail} depends on the format and the kind. */
     public record Node(Kind kind, String name, String detail, Map<String, Part> parts) {
         /** A type of which nothing is known. */
         public static final Node OPAQUE = new Node(Kind.OPAQUE, "", "", Map.of());
@@ -77,13 +77,13 @@ public record Schema(List<Node> nodes) {
             parts = Collections.unmodifiableMap(new TreeMap<>(parts));
         }
 
-        /** Whether a reader takes the value with this name. */
+        /** Whether this type has the named part and does not skip it. */
         public boolean reads(String part) {
             Part found = parts.get(part);
             return found != null && found.isRead();
         }
 
-        /** Whether it has the part in this role. */
+        /** Whether this type has the named part in the given role. */
         public boolean has(String part, Role role) {
             Part found = parts.get(part);
             return found != null && found.role == role;
@@ -95,7 +95,10 @@ public record Schema(List<Node> nodes) {
         private final List<Node> nodes = new ArrayList<>();
         private final Map<Object, Integer> indexes = new HashMap<>();
 
-        /** The index of a type. Its description is asked for once, and may refer to the type itself. */
+        /**
+         * Returns the index of a type, adding the type if it is new. {@code description} is called only once per type,
+         * and may refer to the type recursively.
+         */
         public int add(Object identity, Supplier<Node> description) {
             Integer known = indexes.putIfAbsent(identity, nodes.size());
             if (known != null) {
@@ -113,19 +116,19 @@ public record Schema(List<Node> nodes) {
         }
     }
 
-    /** Decodes the shapes of one format. Keeps the last few, which are asked for with each command. Thread-safe. */
+    /** Decodes the schemas of one format. Caches a few, because every command check needs them. Thread-safe. */
     public static final class Decoder {
         private static final int MAX_KEPT = 16;
 
         private final int format;
         private final Map<Bytes, Optional<Schema>> kept = new ConcurrentHashMap<>();
 
-        /** For shapes that begin with this byte. */
+        /** Creates a decoder for schemas whose first byte is {@code format}. */
         public Decoder(int format) {
             this.format = format;
         }
 
-        /** Empty for another format. */
+        /** Decodes a schema; empty if it is malformed or has another format. */
         public Optional<Schema> decode(Bytes shape) {
             if (kept.size() > MAX_KEPT) {
                 kept.clear();
@@ -134,7 +137,7 @@ public record Schema(List<Node> nodes) {
         }
     }
 
-    /** The type of whole values. */
+    /** The top-level type. */
     public Node root() {
         return nodes.get(0);
     }

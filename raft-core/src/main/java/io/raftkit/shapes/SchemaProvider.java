@@ -2,11 +2,11 @@ package io.raftkit.shapes;
 
 import java.util.Optional;
 
-/** A layer of a state machine that may know its shapes. The node asks when it starts. */
+/** A state machine, possibly inside wrappers, that can report its schemas. The node reads them at startup. */
 public interface SchemaProvider {
     /** The type of commands; empty if their codec cannot describe itself. */
     Optional<Described> commandType();
 
-    /** The type of the state; empty unless it is declared. */
+    /** The type of the state; empty unless the application uses a {@code DeclaredStateMachine}. */
     Optional<Described> stateType();
 }

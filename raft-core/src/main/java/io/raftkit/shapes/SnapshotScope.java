@@ -11,12 +11,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The versions of the snapshot that a thread captures, writes or restores. Arguments would not pass through the
- * wrappers that applications have written.
+ * Version information for the snapshot that the current thread captures, writes or restores. It is thread-local because
+ * state machine wrappers written by applications would not forward extra arguments.
  *
- * @param versionInForce the application version in force at the snapshot's last entry
+ * @param versionInForce the active application version at the snapshot's last entry
  * @param ownVersion the version of this node's application
- * @param recorded for each {@link SchemaProvider#stateType}, the shape in force at that entry, if one is recorded
+ * @param recorded for each {@link SchemaProvider#stateType}, the active schema at that entry, if one is recorded
  * @param features the feature level at that entry
  */
 public record SnapshotScope(int versionInForce, int ownVersion, Map<Described, Bytes> recorded, int features) {
@@ -37,7 +37,7 @@ public record SnapshotScope(int versionInForce, int ownVersion, Map<Described, B
         return CURRENT.get();
     }
 
-    /** Captures a state in this scope, in which it is also written. */
+    /** Captures a state in this scope. The returned capture also writes in this scope, on whichever thread. */
     public Capture capture(StateMachine machine) {
         Capture state = run(machine::capture);
         return new Capture() {

@@ -1,4 +1,4 @@
-/** Internal: the shapes of commands and states, as codecs describe them and a cluster records them (ADR 0055). */
+/** Internal: the schemas of commands and states. Codecs provide them, and the cluster records them (ADR 0055). */
 @NullMarked
 package io.raftkit.shapes;
 

@@ -7,8 +7,8 @@ import io.raftkit.model.Bytes;
 /** The answers of a typed state machine as bytes: a status, then the result or the reason for a refusal. */
 final class Answers {
     /**
-     * The command was applied, but its result could not be encoded. It has no status, because clients of earlier
-     * releases take every unknown status for a refusal, which means that nothing has changed.
+     * The answer for a command that was applied, but whose result could not be encoded. It is empty instead of having a
+     * new status byte: older clients treat every unknown status as a refusal, and would assume that nothing changed.
      */
     static final Bytes LOST = Bytes.EMPTY;
 
@@ -25,7 +25,7 @@ final class Answers {
         return answer(REFUSED, Bytes.utf8(reason));
     }
 
-    /** An answer without the reason for a refusal, whose words differ between versions. */
+    /** Strips the reason from a refusal, so that replicas can compare answers. The wording varies between versions. */
     static Bytes withoutReason(Bytes answer) {
         return answer.isEmpty() || answer.at(0) == DONE ? answer : answer.slice(0, 1);
     }

@@ -4,11 +4,11 @@ import io.raftkit.model.Bytes;
 import java.util.function.Function;
 
 /**
- * Converts values to bytes and back. Commands stay in the log: a later version of the application must still read those
- * that earlier ones have written.
+ * Converts values to bytes and back. Commands stay in the log: a later version of the application must still read the
+ * commands that earlier versions wrote.
  *
- * <p>{@link #encode} and {@link #decode} are enough for any format. The other methods let the types of
- * commands change from one {@code RaftNodeBuilder.applicationVersion} to the next.
+ * <p>{@link #encode} and {@link #decode} are enough for any format. The other methods let the types of commands change
+ * from one {@code RaftNodeBuilder.applicationVersion} to the next.
  */
 public interface Codec<T> {
     /** Text, as UTF-8. */
@@ -34,8 +34,8 @@ public interface Codec<T> {
 
     /**
      * Reads the result of {@link #encode}. The same bytes must give the same outcome on every node, so limit the depth
-     * of nested values instead of relying on the size of the stack. Refuse a field that this version does not know: it
-     * may be a new one that other nodes act on.
+     * of nested values instead of relying on the size of the stack. Refuse a field that this version does not know:
+     * newer nodes may act on the field, and the replicas would diverge.
      *
      * @throws IllegalArgumentException if the bytes do not encode such a value; the message names type and field
      */
@@ -56,9 +56,9 @@ public interface Codec<T> {
     }
 
     /**
-     * Reads a command that an earlier version of the application has checked. Like {@link #decode}, but ignores unknown
-     * fields at any depth, because they have been removed since. Unknown types and enum constants are still refused.
-     * Clients read results with it too, because those may come from another version.
+     * Decodes a command that was checked by an earlier application version. Like {@link #decode}, but ignores unknown
+     * fields at any depth, because this version must have removed them. Unknown types and enum constants are still
+     * rejected. Clients also decode results with this method, because a node may run another version.
      *
      * @throws IllegalArgumentException if the bytes do not encode such a value; the message names type and field
      */
@@ -67,10 +67,12 @@ public interface Codec<T> {
     }
 
     /**
-     * Reads a command that was appended below feature level 2. It must accept and refuse exactly the bytes that this
-     * codec did in releases of RaftKit without that level, and give the same values: a command that was refused then
-     * must not count in a replay. Only a codec whose {@link #decode} has changed since needs to override it.
-     * It also reads the queries and results that the other methods refuse.
+     * Decodes a command that was appended while the cluster was below feature level 2. This method must accept and
+     * reject exactly the same bytes, and return the same values, as this codec did with RaftKit releases before that
+     * level. Otherwise a log replay could apply a command that was originally rejected. Override it only if
+     * {@link #decode} has changed since then.
+     *
+     * <p>This method is also the fallback for queries and results that the other methods reject.
      *
      * @throws IllegalArgumentException if the bytes do not encode such a value
      */
@@ -79,14 +81,14 @@ public interface Codec<T> {
     }
 
     /**
-     * Whether several threads may use this codec at once. If not, which is the default, a node checks no command
-     * while it decodes a command or a query, or encodes a result, and encodes one result at a time.
+     * Whether several threads may use this codec at once. The default is false: the node then uses one lock for
+     * checking commands, decoding commands and queries, and encoding results.
      */
     default boolean isThreadSafe() {
         return false;
     }
 
-    /** A codec of two functions. */
+    /** Creates a codec from an encoding function and a decoding function. */
     static <T> Codec<T> of(Function<? super T, Bytes> encode, Function<Bytes, ? extends T> decode) {
         return new Codec<>() {
             @Override

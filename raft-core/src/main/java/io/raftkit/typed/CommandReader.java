@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the commands of a typed state machine, so that each counts on all nodes or on none (ADR 0030).
+ * Decodes the commands of a typed state machine, so that each is applied on all nodes or on none (ADR 0030).
  *
  * <pre>
  *   entry                              read by         if that fails
@@ -33,7 +33,7 @@ final class CommandReader<C> implements RiskSource {
     /** Bounds the search in a chain of causes, which may have a cycle. */
     private static final int MAX_CAUSES = 32;
 
-    /** Each gets one warning. */
+    /** The maximum number of distinct ignored fields to warn about. Each is logged once. */
     private static final int MAX_IGNORED_FIELDS = 16;
 
     private final Codec<C> codec;
@@ -47,12 +47,12 @@ final class CommandReader<C> implements RiskSource {
         this.isThreadSafe = codec.isThreadSafe();
     }
 
-    /** See {@link Codec#check}. From any thread. */
+    /** Calls {@link Codec#check}. Thread-safe. */
     int check(Bytes command) {
         return exclusively(() -> CommandScope.check(() -> codec.check(command)));
     }
 
-    /** Decodes by the rules for commands. From any thread. */
+    /** Decodes with the strict rules for commands. Thread-safe. */
     C decode(Bytes command) {
         return strictly(() -> codec.decode(command));
     }
@@ -61,12 +61,15 @@ final class CommandReader<C> implements RiskSource {
         return exclusively(() -> CommandScope.read(decoder));
     }
 
-    /** Runs code that may use the codec, and keeps checks out meanwhile unless the codec is thread-safe. */
+    /** Runs code that may use the command codec. Holds a lock unless that codec is thread-safe. */
     <T> T exclusively(Supplier<T> use) {
         return exclusively(codec, use);
     }
 
-    /** The same for code that uses another codec, which the second steps of queries may use on other threads. */
+    /**
+     * Runs code that uses the codec {@code used}. Holds the lock unless both that codec and the command codec are
+     * thread-safe, because command checks and captured queries run on other threads.
+     */
     <T> T exclusively(Codec<?> used, Supplier<T> use) {
         if (isThreadSafe && used.isThreadSafe()) {
             return use.get();
@@ -79,7 +82,7 @@ final class CommandReader<C> implements RiskSource {
     /**
      * Reads a committed command.
      *
-     * @throws IllegalArgumentException if the command does not count. Any other exception must stop the node
+     * @throws IllegalArgumentException if the command must be skipped. Any other exception must stop the node
      */
     C read(ApplyContext context, Bytes command) {
         return context.checked() == Checked.NO ? readUnchecked(context, command) : readChecked(context, command);
@@ -98,13 +101,16 @@ final class CommandReader<C> implements RiskSource {
                     ? "An earlier version wrote it: start this node with a version that still reads it"
                     : remedyWithinVersion(context);
             throw new StateMachineException(
-                    "entry " + entry(context) + " has a command that counts on other nodes, but this version of the"
+                    "entry " + entry(context) + " has a command that other nodes apply, but this version of the"
                             + " application cannot read it: " + e.getMessage() + ". " + remedy,
                     e);
         }
     }
 
-    /** The likely cause comes first: with shapes, an addition is refused before it reaches the log. */
+    /**
+     * Lists both fixes, the more likely one first. Once the cluster records schemas, a command with a new field is
+     * rejected before it reaches the log, so a removed field is the likely cause.
+     */
     private static String remedyWithinVersion(ApplyContext context) {
         String ifRemoved = "If you have removed the field, declare a higher applicationVersion";
         String ifNew = "If the field or type is new, upgrade this node, which then goes on; nothing is lost. To avoid"
@@ -123,11 +129,11 @@ final class CommandReader<C> implements RiskSource {
         }
     }
 
-    /** A renamed field looks like a removed one, but changes the effect of the command. */
+    /** Warns because the ignored field may have been renamed, not removed, which changes the command's effect. */
     private void warnOfIgnoredField(ApplyContext context, String reason) {
 
         LOG.warn(
-                "the command in entry {} is of an earlier version, and a part of it is ignored: {}. That is right for"
+                "the command in entry {} is from an earlier version, and a part of it is ignored: {}. That is safe for"
                         + " a field that apply never used. If the field was used or renamed, this node now differs"
                         + " from the others: stop it, and start it with a version that reads the field",
                 entry(context),
@@ -143,7 +149,7 @@ final class CommandReader<C> implements RiskSource {
                 throwErrorIn(e);
             }
             boolean isTooEarly = isLegacy && objection(command).isEmpty();
-            if (!isTooEarly && risks.isEmpty()) { // every node and version refuses one that is too early
+            if (!isTooEarly && risks.isEmpty()) { // no risk if too early: all nodes reject the command
                 risks = List.of(skippedAt(context));
             }
             IllegalArgumentException reason = isTooEarly
@@ -155,7 +161,7 @@ final class CommandReader<C> implements RiskSource {
         }
     }
 
-    /** Without the parser's message, which may quote the command: the role monitor sees risks. */
+    /** Omits the parser's message: it may quote the command, and users with only the monitor role can see risks. */
     private static Risk skippedAt(ApplyContext context) {
         return new Risk(
                 Risk.Kind.STATE_IN_DOUBT,
@@ -164,7 +170,10 @@ final class CommandReader<C> implements RiskSource {
                         + " was never valid, take a snapshot and restart the node");
     }
 
-    /** A parser may wrap an {@link Error}, which need not happen on other nodes, and so must not become a refusal. */
+    /**
+     * Rethrows an {@link Error} that a parser has wrapped. An error such as running out of memory is local to this
+     * node, so treating it as an invalid command would make the replicas diverge.
+     */
     private static void throwErrorIn(Throwable failure) {
         Throwable cause = failure;
         for (int i = 0; i < MAX_CAUSES && cause != null; i++, cause = cause.getCause()) {

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * A {@link TypedStateMachine} whose state is one immutable value, and which needs no code for snapshots.
  *
  * <pre>{@code
+ * record Deposit(String account, long amount) {}
  * record State(PersistentMap<String, Long> balances) {}
  *
  * final class Bank extends DeclaredStateMachine<Deposit, String, Long, State> {
@@ -39,33 +40,38 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>Make the state a record, so that it can gain fields. {@link WholeStateBefore} converts a state that is not one.
+ * <p>Make the state a record, so that it can gain fields. {@link WholeStateBefore} migrates an existing state of
+ * another type to a record.
  *
  * <p>A state consists of records, enums, sealed interfaces of those, {@code PersistentMap}, {@code List}, {@code Set},
  * {@code Map}, optionals, primitives, strings, {@code BigInteger}, {@code BigDecimal}, {@code UUID}, {@code URI},
- * {@code Currency}, {@code Bytes} and the values of {@code java.time}. Use {@code PersistentMap} for all that grows: a
- * change of another collection copies it. Other fields of your class are not part of a snapshot.
+ * {@code Currency}, {@code Bytes} and the values of {@code java.time}. Use {@code PersistentMap} for any collection
+ * that grows, because other collections are copied on every change. Other fields of your class are not part of a
+ * snapshot.
  *
- * <p>A capture is a single reference. It is streamed in the format of {@link JsonCodec}, without the additions that the
- * version in force does not know. An entry that already uses one stops the node: guard the use by {@code
- * context.applicationVersion()}. On the module path, open the package of your records to {@code io.raftkit.core}.
+ * <p>Capturing a snapshot only copies the reference to the state. The state is then streamed in the format of
+ * {@link JsonCodec}, without any new fields that the cluster's active application version does not know. If a command
+ * uses a new field or type in the state before its version is active, the node stops. So guard such code with
+ * {@code context.applicationVersion()}. On the module path, open the package of your records to
+ * {@code io.raftkit.core}.
  *
  * @param <S> the type of the state
  */
 public abstract class DeclaredStateMachine<C, Q, R, S> implements TypedStateMachine<C, Q, R> {
-    // No method is final, so that a proxy of Spring can pass each on to its target.
+    // No method of this class is final, so that a Spring proxy can delegate every call to its target.
     private final StateType<S> type;
 
     /**
-     * Begins with a state, which must be the same on all nodes. Its type is the one in your {@code extends} clause.
+     * Sets the initial state, which must be the same on all nodes. The state type is taken from your {@code extends}
+     * clause.
      *
-     * @throws IllegalArgumentException if the type would not come back equal; the message names the field
+     * @throws IllegalArgumentException if a snapshot could not restore the type unchanged; the message names the field
      */
     protected DeclaredStateMachine(S initial) {
         this.type = new StateType<>(declaredType(getClass(), initial), initial);
     }
 
-    /** The argument for {@code S}. If a generic subclass leaves it open, the class of the initial record stands in. */
+    /** Resolves the type argument {@code S}. If it is still a type variable, tries the class of the initial record. */
     private static Type declaredType(Class<?> machine, Object initial) {
         Map<Type, Type> arguments = new HashMap<>();
         for (Class<?> each = machine; each != null; each = each.getSuperclass()) {
@@ -84,7 +90,7 @@ public abstract class DeclaredStateMachine<C, Q, R, S> implements TypedStateMach
         return declared instanceof TypeVariable && isEvident ? initial.getClass() : declared;
     }
 
-    /** The present state. Its collections are unmodifiable, so a query may return any part of it. */
+    /** The current state. Its collections are unmodifiable, so a query may return any part of it. */
     protected S state() {
         return type.current();
     }
@@ -93,8 +99,8 @@ public abstract class DeclaredStateMachine<C, Q, R, S> implements TypedStateMach
      * Replaces the state. Call it only while you apply an entry, never in a query.
      *
      * <p>{@link #state} then returns what a snapshot would restore. New lists, sets and maps are replaced by
-     * unmodifiable copies. Those without an order of their own, such as a {@code HashMap}, are sorted. In a record, a
-     * collection or optional that is null becomes empty.
+     * unmodifiable copies. Unordered collections, such as a {@code HashMap}, are sorted. In a record, a collection or
+     * optional that is null becomes empty.
      */
     protected void setState(S next) {
         type.setCurrent(type.freeze(next, type.current()));
@@ -105,14 +111,17 @@ public abstract class DeclaredStateMachine<C, Q, R, S> implements TypedStateMach
         return new Captured<>(type, type.current(), SnapshotScope.current());
     }
 
-    /** Replaces the state. To rebuild fields that you derive from it, such as an index, override this and call it. */
+    /**
+     * Replaces the state with a snapshot. To rebuild derived fields, such as an index, override this method and call
+     * {@code super.restore} first.
+     */
     @Override
     public void restore(InputStream source) throws IOException {
         type.setCurrent(type.initial()); // so that the heap need not hold both states
         type.setCurrent(type.read(source, SnapshotScope.current()));
     }
 
-    /** The type of a machine's state, if that is declared. */
+    /** The state type of a {@code DeclaredStateMachine}; empty for any other state machine. */
     static Optional<Described> typeOf(TypedStateMachine<?, ?, ?> machine) {
         if (!(machine instanceof DeclaredStateMachine<?, ?, ?, ?> declared)) {
             return Optional.empty();

@@ -28,13 +28,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The shape of protobuf messages. Parts are known by their numbers. The detail of a field is its name, a space and the
- * name of its oneof; that of a message, its reserved ranges; that of a scalar, its type.
+ * The schema of protobuf messages. Fields and enum values are keyed by their numbers. The {@code detail} string holds
+ * the name, a space and the oneof name for a field; the reserved ranges for a message; and the protobuf type for a
+ * scalar.
  */
 final class DescribedProtobuf implements Described {
     private static final String CONTENT = "content";
 
-    /** For a type, those that read all its values equal. */
+    /** Maps a protobuf type to the wider types that read all its values unchanged. */
     private static final Map<String, Set<String>> WIDER = Map.of(
             "INT32",
             Set.of("INT64"),
@@ -115,7 +116,7 @@ final class DescribedProtobuf implements Described {
                 + (part == null ? number + " of " + owner.name() : owner.name() + "." + nameOf(part));
     }
 
-    /** How a message treats a number that none of its fields has. */
+    /** Classifies an unknown field number: ignored if the message reserves the number, otherwise lost. */
     private static Change.Kind lossOf(Node message, String field) {
         int number = Integer.parseInt(field);
         boolean isReserved = Arrays.stream(message.detail().split(" ", -1))
@@ -216,7 +217,7 @@ final class DescribedProtobuf implements Described {
         }
     }
 
-    /** A pass over a message like that of {@link ProtobufCodec}, by a reader's schema and this node's own. */
+    /** Scans an encoded message for data that this node's schema can read, but the reader's schema would lose. */
     private final class Losses {
         private final Schema reader;
         private final CodedInputStream in;
@@ -231,7 +232,7 @@ final class DescribedProtobuf implements Described {
             try {
                 message(reader.root(), schema.root(), 1);
             } catch (IOException e) {
-                lose("bytes that are no " + schema.root().name());
+                lose("bytes that are not a valid " + schema.root().name());
             }
             return found.stream().max(Comparator.comparing(Change::kind));
         }

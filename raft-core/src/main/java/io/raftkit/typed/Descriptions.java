@@ -4,7 +4,7 @@ import io.raftkit.shapes.Described;
 import io.raftkit.typed.json.MappedCodec;
 import java.util.Optional;
 
-/** Finds the shapes of the library's own codecs. */
+/** Finds the schemas of the library's own codecs. */
 final class Descriptions {
     private Descriptions() {}
 

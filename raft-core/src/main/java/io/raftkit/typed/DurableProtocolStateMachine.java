@@ -5,8 +5,8 @@ import io.raftkit.spi.DurableStateMachine;
 import java.time.Duration;
 
 /** A {@link DurableTypedStateMachine} as the state machine of a node. */
-// Contracts, the simulator and TestCluster release the files of a state machine by closing it.
-@SuppressWarnings("try") // close() throws whatever that of the application throws
+// AutoCloseable, because contract tests, the simulator and TestCluster close a state machine to release its files.
+@SuppressWarnings("try") // close() rethrows the exceptions of the application's close()
 final class DurableProtocolStateMachine<C, Q, R> extends ProtocolStateMachine<C, Q, R>
         implements DurableStateMachine, AutoCloseable {
     private final DurableTypedStateMachine<C, Q, R> durable;

@@ -7,12 +7,12 @@ import java.time.Duration;
 
 /**
  * A {@link TypedStateMachine} that keeps its state on disk. The rules of {@link DurableStateMachine} apply, also to
- * {@link #capture} and {@link #restore}. Extend {@code MapDbTypedStateMachine} or
- * {@code RocksDbTypedStateMachine} for those stores.
+ * {@link #capture} and {@link #restore}. Extend {@code MapDbTypedStateMachine} or {@code RocksDbTypedStateMachine} for
+ * those stores.
  *
  * @param <C> the type of commands, usually a sealed interface of records
  * @param <Q> the type of queries
- * @param <R> the results of both
+ * @param <R> the result type of commands and queries
  */
 public interface DurableTypedStateMachine<C, Q, R> extends TypedStateMachine<C, Q, R> {
     /** The position that was stored with the state on disk. See {@link DurableStateMachine#position}. */
@@ -31,7 +31,7 @@ public interface DurableTypedStateMachine<C, Q, R> extends TypedStateMachine<C, 
         return false;
     }
 
-    /** The longest time until a command is committed. See {@link DurableStateMachine#commitInterval}. */
+    /** The longest time between applying a command and storing it. See {@link DurableStateMachine#commitInterval}. */
     default Duration commitInterval() {
         return Duration.ofSeconds(5);
     }

@@ -17,7 +17,7 @@ public abstract class GenericType<T> {
     /**
      * Takes the type from the declaration of the subclass.
      *
-     * @throws IllegalArgumentException if the subclass does not name it
+     * @throws IllegalArgumentException if the subclass does not specify the type argument
      */
     protected GenericType() {
         if (!(getClass().getGenericSuperclass() instanceof ParameterizedType declared)

@@ -1,9 +1,9 @@
 package io.raftkit.typed;
 
 /**
- * An answer or events, and the place in the log up to which they reach.
+ * A query result or a batch of events, with the log index up to which it is complete.
  *
- * @param index pass it to {@link TypedClient#events} for the events that {@code value} does not contain
- * @param value the answer, or the events in their order
+ * @param index pass this index to {@link TypedClient#events} to get the events that follow {@code value}
+ * @param value the query result, or the events in order
  */
 public record Indexed<T>(long index, T value) {}

@@ -12,8 +12,8 @@ public final class Jackson3Codec {
     private Jackson3Codec() {}
 
     /**
-     * A codec for a record, a sealed interface of records, or a simple type such as {@code Long}. It adds what the
-     * mapper lacks to a copy.
+     * A codec for a record, a sealed interface of records, or a simple type such as {@code Long}. The codec uses a copy
+     * of the mapper, and adds support for missing types to that copy.
      *
      * @throws IllegalArgumentException if values of the type could never be read; the message names the field
      */

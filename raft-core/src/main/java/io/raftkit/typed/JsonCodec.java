@@ -9,8 +9,8 @@ import io.raftkit.typed.json.MappedCodec;
 import java.lang.reflect.Type;
 
 /**
- * Values as JSON, by Jackson 2 or Jackson 3: your project must have either {@code jackson-databind} on its class path.
- * Records need no annotations. A sealed interface is written with the name of the record, for instance
+ * Encodes values as JSON with Jackson 2 or Jackson 3. Your project needs {@code jackson-databind} of either version on
+ * its class path. Records need no annotations. A sealed interface is written with the name of the record, for instance
  * {@code {"type":"Deposit","account":"a","amount":5}}, so do not rename records whose commands are in a log.
  *
  * <p>Fields may be records, sealed interfaces, enums, primitives, strings, {@link Bytes}, values of {@code java.time},
@@ -22,19 +22,19 @@ import java.lang.reflect.Type;
  * needs a stable {@code toString()} for that. The order stays random in their {@code keySet()} and {@code values()},
  * with your own serializer or {@code @JsonAnyGetter}, and if your mapper writes the class of the collection.
  *
- * <p>Reflection over this class needs Jackson 2, so with only Jackson 3, do not make it a bean of Spring.
+ * <p>Reflection over this class needs Jackson 2, so with only Jackson 3, do not make it a Spring bean.
  *
- * <p>Methods of a record such as {@code isEmpty()} are written only if they have {@code @JsonProperty}, or if the
- * value needs them. To find that out, {@link #encode} reads values of such types back. {@link
- * Bytes} and values of {@code java.time} can be keys of maps. Sorted sets and maps come back in their natural order.
- * Outside snapshots, Jackson's own limits apply too, such as 50,000 characters for a key.
+ * <p>Methods of a record such as {@code isEmpty()} are written only if they have {@code @JsonProperty}, or if the value
+ * cannot be decoded correctly without them. To find that out, {@link #encode} reads values of such types back.
+ * {@link Bytes} and values of {@code java.time} can be keys of maps. Sorted sets and maps come back in their natural
+ * order. Outside snapshots, Jackson's own limits apply too, such as 50,000 characters for a key.
  *
  * <p>An unknown field is ignored if it is null, is in a result, or is in a command that an earlier version has checked.
  * Outside commands, it is also ignored if your mapper or {@code ignoreUnknown = true} says so. While a node restores a
  * snapshot, it is also ignored if it is empty or the snapshot is of an earlier version, unless it looks renamed.
  *
- * <p>{@link #check} refuses a fraction for a whole number, which {@link #decode} cuts off. While a node applies a command,
- * it accepts that too.
+ * <p>{@link #check} rejects a fraction such as 5.99 in an integer field, whereas {@link #decode} truncates it. When
+ * called while a node applies a command, {@code check} accepts the fraction too.
  *
  * <h2>Types that are refused</h2>
  *
@@ -42,8 +42,8 @@ import java.lang.reflect.Type;
  * Jackson cannot create a field or subtype, {@link #encode} refuses only the values that use it.
  *
  * <ul>
- *   <li>Two subtypes with one name: rename one by {@code @JsonTypeName}. If a log has such commands, leave the name to
- *       the type as which they were read.
+ *   <li>Two subtypes with one name: rename one by {@code @JsonTypeName}. If a log has such commands, keep the name
+ *       on the subtype that those commands were decoded as.
  *   <li>An interface or abstract class that is not sealed: seal it, or use {@code @JsonTypeInfo}.
  *   <li>A class that Jackson cannot create: use a record or {@code @JsonCreator}.
  *   <li>A class with getters, but no field that Jackson can set: {@link #encode} refuses values that come back changed.
@@ -58,7 +58,7 @@ import java.lang.reflect.Type;
  *       loses one of its two empty values.
  * </ul>
  *
- * <h2>Types that do not come back as they were written</h2>
+ * <h2>Types that change in a round trip</h2>
  *
  * <ul>
  *   <li>{@code Object}, {@code Number} and missing type arguments come back as maps, lists, strings and the smallest
@@ -85,13 +85,13 @@ import java.lang.reflect.Type;
  *       missing fields if you enable them, until a field has {@link Since}. With Jackson 3, the first is always off.
  * </ul>
  *
- * <p>Commands that were appended below feature level 2 are read by your mapper as it is, or by a plain one. The plain
- * one refuses nested sealed interfaces, {@code Bytes}, {@code java.time} and optionals, iterates sets by hash code, and
- * accepts 1,000 levels.
+ * <p>Commands that were appended below feature level 2 are read by your mapper as it is, or by a default mapper if you
+ * passed none. The default mapper refuses nested sealed interfaces, {@code Bytes}, {@code java.time} and optionals,
+ * iterates sets by hash code, and accepts 1,000 levels.
  */
 public final class JsonCodec<T> implements Codec<T> {
-    // This class must load and its callers must compile with either Jackson alone. So it uses no Jackson class but for
-    // passing it on, and the methods for a mapper of Jackson 3 are in Jackson3Codec instead of overloads here.
+    // This class must load, and its callers must compile, with only one Jackson version on the class path. So it only
+    // forwards Jackson objects, and the factories for Jackson 3 are in Jackson3Codec instead of being overloads here.
     private final Codec<T> codec;
 
     private JsonCodec(Codec<T> codec) {
@@ -117,9 +117,9 @@ public final class JsonCodec<T> implements Codec<T> {
     /**
      * A codec with your own mapper of Jackson 2; for Jackson 3, see {@link Jackson3Codec}. Configure the mapper before
      * the codec's first use, which throws {@link IllegalStateException} if the mapper cannot create the type. The codec
-     * does not change it, but adds what it lacks to a copy.
+     * does not modify the mapper: it adds support for missing types to a copy.
      *
-     * @throws IllegalArgumentException if values of the type would come back changed; the message names the field
+     * @throws IllegalArgumentException if values of the type would change in a round trip; the message names the field
      */
     public static <T> JsonCodec<T> of(Class<T> type, ObjectMapper mapper) {
         return new JsonCodec<>(MappedCodec.custom(type, Jackson2Mapper.of(mapper)));

@@ -35,7 +35,10 @@ final class KotlinObjects {
 
     private record Constant(int tag, String text, int first, int second) {}
 
-    /** The field {@code INSTANCE} of each object without {@code equals} that is compared, and never tested by type. */
+    /**
+     * The {@code INSTANCE} field of each Kotlin object that lacks {@code equals}, and that the state machine matches by
+     * equality but never with {@code is}.
+     */
     private final Map<Class<?>, Field> singletons = new HashMap<>();
 
     KotlinObjects(Class<?> machine) {
@@ -60,7 +63,7 @@ final class KotlinObjects {
         }
     }
 
-    /** Whether the state machine compares no such object, so that commands need no check. */
+    /** Whether no Kotlin object is affected, so that commands need no check. */
     boolean isEmpty() {
         return singletons.isEmpty();
     }

@@ -36,7 +36,7 @@ import java.util.Objects;
  * command. An unknown enum value is always refused.
  */
 public final class ProtobufCodec<T extends Message> implements Codec<T> {
-    /** Levels of messages. Part of the format: all nodes must accept the same commands. */
+    /** The maximum nesting depth. It must not change, because all nodes must accept the same commands. */
     static final int MAX_DEPTH = 100;
 
     private static final String TOO_DEEP = "messages are nested more than " + MAX_DEPTH + " deep";
@@ -100,7 +100,7 @@ public final class ProtobufCodec<T extends Message> implements Codec<T> {
         } catch (IOException e) {
             throw new IllegalArgumentException("a " + type.getName() + " cannot be written: " + e.getMessage(), e);
         } catch (StackOverflowError e) {
-            // Protobuf has no limit when it writes, and the message is beyond ours long before the stack ends.
+            // Protobuf has no depth limit for writing. A message that overflows the stack is far beyond MAX_DEPTH.
             throw new IllegalArgumentException("a " + type.getName() + " cannot be written: " + TOO_DEEP, e);
         }
     }
@@ -128,8 +128,8 @@ public final class ProtobufCodec<T extends Message> implements Codec<T> {
     }
 
     /**
-     * A pass over the bytes of one message. The parsed message would not do: it does not show a field that is written
-     * with its default value, or is overwritten, but a node without that field sees it.
+     * Scans the encoded bytes of one message. Inspecting the parsed message is not enough: parsing hides a field that
+     * has its default value or is overwritten, yet an older node would see that field as unknown.
      */
     private final class Scan {
         private final byte[] encoded;
@@ -177,7 +177,7 @@ public final class ProtobufCodec<T extends Message> implements Codec<T> {
                 }
             }
             if (removed != 0 && chosen.cardinality() < message.getRealOneofs().size()) {
-                // It may be a removed kind of command, which must not turn into an empty one.
+                // The skipped field may be a removed command type, which must not be applied as an empty command.
                 throw new IOException(
                         message.getName() + " has no field " + removed + ", which may be the missing case of a oneof");
             }

@@ -17,7 +17,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The commands, queries and results of an application as bytes, for the state machine and its clients alike.
+ * The codecs for an application's commands, queries and results. A protocol creates both the node's state machine and
+ * its clients, so that they use the same encoding.
  *
  * <pre>{@code
  * sealed interface Command {
@@ -33,14 +34,15 @@ import java.util.function.Supplier;
  * long balance = client.propose(new Command.Deposit("alice", 5)).get();
  * }</pre>
  *
- * <p>The node that receives a command checks it. If it cannot read the command, that changes nothing and fails with
- * {@link InvalidRequestException}. A checked command counts on all nodes, and a node that cannot read it stops. So mark
- * new types and fields with {@link Since}.
+ * <p>The node that receives a command checks it. A command that this node cannot decode has no effect, and fails with
+ * {@link InvalidRequestException}. Once a checked command is committed, every node must apply it, and a node that
+ * cannot decode it stops. So mark new types and fields with {@link Since}.
  *
- * <p>The check runs on the thread that proposes, or on that of the client port. It adds 12 bytes to the entry, which
- * count towards the limit of the transport, but not towards {@code maxCommandBytes}.
+ * <p>The check runs on the proposing thread, or on the client port's thread for remote clients. It adds 12 bytes to the
+ * entry, which count towards the limit of the transport, but not towards {@code maxCommandBytes}.
  *
- * @param results the codec of the results of both, unless {@link Queries} give the answers a type of their own
+ * @param results the codec for the results of commands and queries. Use {@link Queries} if query results need a
+ *     different type
  */
 public record Protocol<C, Q, R>(Codec<C> commands, Codec<Q> queries, Codec<R> results) {
     /** The state machine for a node. It is a {@link DurableStateMachine} if {@code machine} is durable. */
@@ -49,7 +51,7 @@ public record Protocol<C, Q, R>(Codec<C> commands, Codec<Q> queries, Codec<R> re
     }
 
     /**
-     * Like {@link #stateMachine(TypedStateMachine)}, for queries whose answers have a type of their own.
+     * Like {@link #stateMachine(TypedStateMachine)}, for queries whose result type differs from that of commands.
      *
      * @param answer is called instead of {@link TypedStateMachine#query}, by the same rules
      */
@@ -75,14 +77,14 @@ public record Protocol<C, Q, R>(Codec<C> commands, Codec<Q> queries, Codec<R> re
     }
 
     /**
-     * The same as {@link #stateMachine}, with the type that contracts and simulations of a state on disk ask for. The
-     * result is {@link AutoCloseable}, and closes {@code machine} if that is.
+     * Like {@link #stateMachine}, but returns a {@link DurableStateMachine}, as contract tests and simulations of
+     * on-disk state require. The result is {@link AutoCloseable}: it closes {@code machine} if that is closeable too.
      */
     public DurableStateMachine durableStateMachine(DurableTypedStateMachine<C, Q, R> machine) {
         return (DurableStateMachine) stateMachine(machine);
     }
 
-    /** A client of the state machine. Its first command opens a session, so one that only reads has none. */
+    /** Creates a client. Its first command opens a session, so a client that only reads never opens one. */
     public TypedClient<C, Q, R> client(RaftAccess access) {
         return new TypedClient<>(this, access, new Sessions(access, () -> Session.open(access), null));
     }
@@ -93,8 +95,9 @@ public record Protocol<C, Q, R>(Codec<C> commands, Codec<Q> queries, Codec<R> re
     }
 
     /**
-     * Like {@link #connect(RaftAccess)}, with this timeout for all sessions of the client instead of a minute. After a
-     * crash, handles stay valid for so long. See {@link Session#open(RaftAccess, Duration)}.
+     * Like {@link #connect(RaftAccess)}, with this timeout for all sessions of the client instead of a minute. If the
+     * client crashes, its command handles stay valid until this timeout expires. See {@link Session#open(RaftAccess,
+     * Duration)}.
      */
     public CompletableFuture<TypedClient<C, Q, R>> connect(RaftAccess access, Duration sessionTimeout) {
         return connect(access, () -> Session.open(access, sessionTimeout));
@@ -107,8 +110,9 @@ public record Protocol<C, Q, R>(Codec<C> commands, Codec<Q> queries, Codec<R> re
     }
 
     /**
-     * Encodes a command, for a client that proposes bytes. Unlike the codec alone, whose bytes may be stored keys, this
-     * also leaves out empty collections with {@link Since}, so that earlier versions can read the command.
+     * Encodes a command, for a client that proposes raw bytes. Empty collections marked with {@link Since} are omitted,
+     * so that earlier versions can read the command. Calling the codec directly does not omit them, because its output
+     * may be used as a stored key and must stay stable.
      *
      * @throws IllegalArgumentException if the command cannot be encoded, or would lose the value of a field
      */
@@ -117,7 +121,7 @@ public record Protocol<C, Q, R>(Codec<C> commands, Codec<Q> queries, Codec<R> re
     }
 
     /**
-     * The result in an answer of {@link #stateMachine}, for a client that proposes or queries with bytes.
+     * Decodes a raw response of {@link #stateMachine}, for a client that proposes or queries with bytes.
      *
      * @throws InvalidRequestException if the state machine could not read the command, which has changed nothing
      * @throws ResultLostException if it has applied the command, but could not encode the result

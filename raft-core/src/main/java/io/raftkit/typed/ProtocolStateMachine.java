@@ -51,7 +51,7 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, SchemaP
         this.stateType = DeclaredStateMachine.typeOf(machine).orElse(null);
     }
 
-    /** Not in the constructor: the application may configure its mapper until the node starts. */
+    /** Computes the schema lazily, because the application may configure its mapper until the node starts. */
     @Override
     public synchronized Optional<Described> commandType() {
         if (!isDescribed) {
@@ -89,7 +89,10 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, SchemaP
         return answer(context, machine.apply(context, value));
     }
 
-    /** The state has changed by now, so a result that cannot be encoded is neither a refusal nor a reason to stop. */
+    /**
+     * Encodes a result. An encoding failure is reported as a lost result: the command has already changed the state, so
+     * it cannot be rejected, and the state is correct, so the node need not stop.
+     */
     private Bytes answer(ApplyContext context, R result) {
         try {
             return context.features() >= Levels.SHAPES
@@ -117,7 +120,7 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, SchemaP
         return queries.capture(query);
     }
 
-    /** The codecs may share a serializer that is not thread-safe, so no check runs meanwhile. */
+    /** Encodes under the lock for command checks, because the codecs may share a non-thread-safe serializer. */
     private <T> Bytes done(Codec<T> codec, T result) {
         return Answers.done(commands.exclusively(codec, () -> codec.encode(result)));
     }
@@ -161,8 +164,8 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, SchemaP
             risks.add(new Risk(
                     Risk.Kind.SETUP,
                     machine.getClass().getName() + " wraps a DeclaredStateMachine, so the cluster cannot record"
-                            + " the shape of its state. Pass that to Protocol.stateMachine itself,"
-                            + " and wrap the result"));
+                            + " the schema of its state. Pass the DeclaredStateMachine directly to"
+                            + " Protocol.stateMachine, and wrap the result instead"));
         }
         return risks;
     }

@@ -4,8 +4,8 @@ import io.raftkit.model.Bytes;
 import java.util.function.Function;
 
 /**
- * Queries whose answers have another type than the results of commands. They replace the queries of a {@link Protocol},
- * in the state machine and in its clients.
+ * Codecs for queries whose result type differs from that of commands. They replace the query codecs of a
+ * {@link Protocol}, in the state machine and in its clients.
  *
  * <pre>{@code
  * Queries<String, Statement> statements = new Queries<>(Codec.TEXT, JsonCodec.of(Statement.class));
@@ -19,12 +19,12 @@ public record Queries<Q, A>(Codec<Q> queries, Codec<A> answers) {
         return decodeOrLegacy(queries, queries::decode, encoded);
     }
 
-    /** A field that a later version has added to an answer is no reason to fail. */
+    /** Decodes a query result, ignoring fields that a later application version has added. */
     A answer(Bytes encoded) {
         return decodeOrLegacy(answers, answers::decodeEarlier, Answers.result(encoded));
     }
 
-    /** Queries and results cannot make replicas differ, so a codec stays as lenient with them as it has ever been. */
+    /** Falls back to the legacy decoder. Leniency is safe here: queries and results cannot make replicas diverge. */
     private static <T> T decodeOrLegacy(Codec<T> codec, Function<Bytes, T> decode, Bytes encoded) {
         try {
             return decode.apply(encoded);

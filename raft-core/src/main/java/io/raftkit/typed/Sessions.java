@@ -21,8 +21,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sessions of a {@link TypedClient}, one after the other. A command opens one if there is none, and waits for it in
- * the order of the calls. It is then given to that session only.
+ * Manages the current session of a {@link TypedClient}. If no session is open, the next command opens one, and commands
+ * queue in call order until it is ready. A command is never resent in a later session.
  */
 final class Sessions {
     /** Heap bytes of a waiting command, besides its content. */
@@ -37,10 +37,10 @@ final class Sessions {
     private @Nullable Session session;
     private boolean isClosed;
 
-    /** True until the commands that have waited for the session are given to it. */
+    /** True while a session is being opened, and until all queued commands have been submitted to it. */
     private boolean isOpening;
 
-    /** A command that waits for a session, and afterwards the future of its answer. */
+    /** A command that is queued until a session opens. It is also the future for the command's result. */
     private final class Waiting<T> extends RequestFuture<T> {
         private final long since = link.nanoTime();
         private final Bytes command;
@@ -92,9 +92,9 @@ final class Sessions {
     }
 
     /**
-     * Gives a command to the present session, or to the next one.
+     * Submits a command to the current session, or queues it until a new session is open.
      *
-     * @param maxWait the longest wait for a session; null to wait until it opens or fails to
+     * @param maxWait the longest wait for a session; null to wait until opening succeeds or fails
      * @param send gets the session, and the time for which the command has waited
      */
     <T> CompletableFuture<T> submit(
@@ -128,7 +128,7 @@ final class Sessions {
         return next;
     }
 
-    /** Waits for a session behind the commands that do, and then for room in it. */
+    /** Blocks until a session is open and earlier commands are submitted, then until the session has capacity. */
     CompletableFuture<Bytes> proposeWhenRoom(Bytes command) throws InterruptedException {
         RequestFuture.requireMayWait(link::isOwnThread, "proposeWhenRoom()");
         try {
@@ -166,7 +166,10 @@ final class Sessions {
         });
     }
 
-    /** In short steps, so that no timer holds a command for long after it was sent. */
+    /**
+     * Fails a command that is still queued after {@code left}. Uses a series of short timers, because one long timer
+     * would keep the command in memory long after it was sent.
+     */
     private void limit(Waiting<?> command, Duration left) {
         Duration step = left.compareTo(link.requestTimeout()) < 0 ? left : link.requestTimeout();
         link.schedule(step, () -> {

@@ -16,8 +16,9 @@ public final class SnapshotVersion {
     private SnapshotVersion() {}
 
     /**
-     * The application version in force at the last entry of the snapshot that this thread captures, writes or restores.
-     * It is empty unless a node has called {@code capture}, {@code writeTo} or {@code restore}, so also in a unit test.
+     * The active application version at the last entry of the snapshot that this thread captures, writes or restores.
+     * Empty outside a node's call of {@code capture}, {@code writeTo} or {@code restore}, for example when a unit test
+     * calls these methods directly.
      */
     public static OptionalInt inForce() {
         SnapshotScope scope = SnapshotScope.current();

@@ -12,11 +12,19 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Proposes commands, queries the state and follows events, all as values.
+ * A client that proposes commands, runs queries and follows events with Java objects instead of bytes. This example
+ * uses the protocol {@code bank} from the example in {@link Protocol}:
+ *
+ * <pre>{@code
+ * try (TypedClient<Command, String, Long> client = bank.client(node)) {
+ *     client.propose(new Command.Deposit("alice", 5)).get();
+ *     long balance = client.query("alice").get();  // linearizable, so it includes the deposit
+ * }
+ * }</pre>
  *
  * <p>Commands go through a {@link Session}, so each is applied once, in the order of the calls. If the session expires,
  * its pending commands fail with {@code SessionExpiredException} and are never sent again; the next command opens a new
- * one. A command fails without effect if none can be opened. Queries and events need no session.
+ * session. A command fails without effect if no session can be opened. Queries and events need no session.
  */
 public final class TypedClient<C, Q, R> implements AutoCloseable {
     private final Protocol<C, Q, R> protocol;
@@ -36,8 +44,8 @@ public final class TypedClient<C, Q, R> implements AutoCloseable {
     }
 
     /**
-     * Proposes a command, and gives up after a while: the exception has a handle for {@link #ask}. See {@link
-     * Session#propose(Bytes, Duration)}.
+     * Proposes a command, and waits at most {@code maxWait}. If the outcome is then unknown, the exception carries a
+     * handle for {@link #ask}. See {@link Session#propose(Bytes, Duration)}.
      */
     public CompletableFuture<R> propose(C command, Duration maxWait) {
         Bytes encoded = protocol.command(command);
@@ -54,8 +62,8 @@ public final class TypedClient<C, Q, R> implements AutoCloseable {
     }
 
     /**
-     * Gives a command its handle without sending it, as soon as there is a session. The command belongs to that
-     * session. See {@link Session#prepare}.
+     * Assigns a handle to a command without sending the command. Completes as soon as a session is open. The command
+     * belongs to that session. See {@link Session#prepare}.
      */
     public CompletableFuture<PreparedCommand<R>> prepare(C command) {
         Bytes encoded = protocol.command(command);
@@ -85,7 +93,7 @@ public final class TypedClient<C, Q, R> implements AutoCloseable {
         };
     }
 
-    /** Asks for the outcome of a command by its handle, also in another process. See {@link Session#ask}. */
+    /** Looks up the outcome of a command by its handle, even from another process. See {@link Session#ask}. */
     public CompletableFuture<R> ask(Bytes handle, Duration maxWait) {
         return result(Session.ask(access, handle, maxWait));
     }
@@ -104,7 +112,7 @@ public final class TypedClient<C, Q, R> implements AutoCloseable {
         return query(protocol.ownQueries(), query, consistency);
     }
 
-    /** Queries linearizably a state machine whose answers have a type of their own. */
+    /** Runs a linearizable query with separate codecs. See {@link Queries}. */
     public <P, A> CompletableFuture<A> query(Queries<P, A> queries, P query) {
         return query(queries, query, Consistency.LINEARIZABLE);
     }
@@ -114,12 +122,12 @@ public final class TypedClient<C, Q, R> implements AutoCloseable {
         return RequestFuture.map(access.query(queries.queries().encode(query), consistency), queries::answer);
     }
 
-    /** Queries the state, and also returns the index after which {@link #events} continue it. */
+    /** Queries the state, and also returns its log index. Pass the index to {@link #events} to follow later changes. */
     public CompletableFuture<Indexed<R>> read(Q query, Consistency consistency) {
         return read(protocol.ownQueries(), query, consistency);
     }
 
-    /** Like {@link #read(Object, Consistency)}, for answers that have a type of their own. */
+    /** Like {@link #read(Object, Consistency)}, with separate query codecs. */
     public <P, A> CompletableFuture<Indexed<A>> read(Queries<P, A> queries, P query, Consistency consistency) {
         return RequestFuture.map(
                 access.read(queries.queries().encode(query), consistency),
@@ -127,10 +135,10 @@ public final class TypedClient<C, Q, R> implements AutoCloseable {
     }
 
     /**
-     * Waits for the next events after {@code index}. Ask again with the index of the result. See {@link
-     * RaftAccess#events}.
+     * Waits for the next events after {@code index}. To keep following, call this method again with the returned index.
+     * See {@link RaftAccess#events}.
      *
-     * @param codec the codec by which the state machine encodes what it passes to {@code ApplyContext.publish}
+     * @param codec the codec that the state machine uses to encode events for {@code ApplyContext.publish}
      */
     public <E> CompletableFuture<Indexed<List<E>>> events(long index, Codec<E> codec) {
         return RequestFuture.map(access.events(index), published -> decode(published, codec));

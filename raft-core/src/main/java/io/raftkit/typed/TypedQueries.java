@@ -5,7 +5,7 @@ import io.raftkit.spi.QueryCapture;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes queries, and encodes their answers, in one step or two. */
+/** Decodes queries and encodes their results, for both direct and captured (two-step) queries. */
 final class TypedQueries<Q, A> {
     private record Decoded<T>(Bytes bytes, T value) {}
 
@@ -14,7 +14,7 @@ final class TypedQueries<Q, A> {
     /** Keeps codecs that are not thread-safe from running at the same time. */
     private final CommandReader<?> commands;
 
-    /** The query that was just not captured. The node asks for its answer next, which need not decode it again. */
+    /** The last query that the application declined to capture, kept so that {@link #answer} need not decode again. */
     private @Nullable Decoded<Q> declined;
 
     TypedQueries(ProtocolStateMachine.Answering<Q, A> by, CommandReader<?> commands) {
@@ -29,7 +29,7 @@ final class TypedQueries<Q, A> {
         return capture == null ? Optional.empty() : Optional.of(capture.map(this::encode));
     }
 
-    /** Takes both steps at once if the caller, such as a wrapper, has left out {@link #capture}. */
+    /** Answers a query. If the caller, such as a wrapper, skipped {@link #capture}, runs both steps here. */
     Bytes answer(Bytes query) {
         Decoded<Q> known = declined;
         declined = null;

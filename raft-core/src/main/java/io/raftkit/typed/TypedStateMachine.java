@@ -10,12 +10,13 @@ import java.io.InputStream;
 import java.util.Optional;
 
 /**
- * A {@link StateMachine} whose commands, queries and results are values. The same rules apply. Its state is on the
- * heap: for a state on disk, implement {@link DurableTypedStateMachine}.
+ * A {@link StateMachine} whose commands, queries and results are Java objects instead of bytes. The rules of
+ * {@code StateMachine} apply. The state is on the heap: for a state on disk, implement
+ * {@link DurableTypedStateMachine}.
  *
  * @param <C> the type of commands, usually a sealed interface of records
  * @param <Q> the type of queries
- * @param <R> the results of both
+ * @param <R> the result type of commands and queries
  */
 public interface TypedStateMachine<C, Q, R> extends TimerSource<C> {
     /** Applies a committed command. See {@link StateMachine#apply}. */
@@ -29,7 +30,7 @@ public interface TypedStateMachine<C, Q, R> extends TimerSource<C> {
         return Optional.empty();
     }
 
-    /** Captures the present state. See {@link StateMachine#capture}. */
+    /** Captures the current state. See {@link StateMachine#capture}. */
     Capture capture();
 
     /** Replaces the state. See {@link StateMachine#restore}. */

@@ -1,4 +1,4 @@
-/** Commands, queries and results as values: a layer over sessions and nodes, which know only bytes. */
+/** A typed API for commands, queries and results, built on the byte-oriented API of sessions and nodes. */
 @NullMarked
 package io.raftkit.typed;
 
