@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The snapshots of a store that were found damaged. They stay in place until there is a new one, because a start that is
- * refused changes no file, and one that waits for a peer's snapshot needs their header.
+ * Tracks the corrupt snapshots of a store. The files stay in place until a new snapshot exists, for two reasons: a
+ * failed startup must not change any file, and a node that waits for a peer's snapshot needs their headers.
  */
 final class DamagedSnapshots extends DamageRecord implements SnapshotHeaders {
     private static final Logger LOG = LoggerFactory.getLogger(FileSnapshotStore.class);
@@ -43,7 +43,7 @@ final class DamagedSnapshots extends DamageRecord implements SnapshotHeaders {
         return damaged.contains(file);
     }
 
-    /** A stream may still read a file that was deleted. */
+    /** Records a corrupt file. Ignores a deleted file, which an open stream may still have been reading. */
     synchronized void add(Path file, DamagedSnapshotException damage) {
         if (Files.exists(file) && damaged.add(file)) {
             LOG.warn("Ignoring a snapshot: {}", damage.getMessage());
@@ -51,7 +51,7 @@ final class DamagedSnapshots extends DamageRecord implements SnapshotHeaders {
         }
     }
 
-    /** The log may be compacted up to the newest of the files that the store has seen, so its loss is damage. */
+    /** Reports corruption if the newest known snapshot has disappeared, because the log may be compacted up to it. */
     synchronized void requireNewest(Set<Path> seen) {
         seen.stream()
                 .max(Comparator.naturalOrder())
@@ -59,7 +59,7 @@ final class DamagedSnapshots extends DamageRecord implements SnapshotHeaders {
                 .ifPresent(file -> report(file + " is missing"));
     }
 
-    /** The file is deleted or replaced. */
+    /** Forgets a corrupt file that was deleted or replaced. */
     synchronized void remove(Path file) {
         if (damaged.remove(file) && damaged.isEmpty()) {
             mended();
@@ -67,8 +67,9 @@ final class DamagedSnapshots extends DamageRecord implements SnapshotHeaders {
     }
 
     /**
-     * Reads a new snapshot that is to mend damage. If it links the same damaged file, or the disk keeps failing, it is
-     * not committed: otherwise each attempt would report success, and leave another damaged snapshot.
+     * Verifies a new snapshot before it replaces a corrupt one. The new snapshot may link the same corrupt file, or the
+     * disk may still be failing. Without this check, each repair would report success and leave another corrupt
+     * snapshot.
      */
     void verifyReplacement(Path temporary) throws IOException {
         if (isWatched() && damage().isPresent()) {
@@ -77,8 +78,8 @@ final class DamagedSnapshots extends DamageRecord implements SnapshotHeaders {
     }
 
     /**
-     * Keeps the damaged snapshots of a node aside with their linked files, and returns those that may be deleted now. A
-     * store that no node uses has no way to report them, and deletes them in their turn.
+     * Preserves the corrupt snapshots and their linked files in {@code damaged-N}, and returns the originals, which may
+     * now be deleted. Does nothing if no node monitors this store: normal retention then deletes them.
      */
     List<Path> keepAllAside() throws IOException {
         List<Path> found = isWatched() ? List.copyOf(damaged) : List.of();
@@ -119,7 +120,7 @@ final class DamagedSnapshots extends DamageRecord implements SnapshotHeaders {
         return new Reading(new ArrayDeque<>(store.list()));
     }
 
-    /** The store's own streams report the damage. */
+    /** A verification pass that only reads each snapshot. The store's streams detect and report corruption. */
     private final class Reading implements Pass {
         private final Deque<Snapshot> left;
         private @Nullable InputStream state;
@@ -143,7 +144,7 @@ final class DamagedSnapshots extends DamageRecord implements SnapshotHeaders {
                 if (count == piece.length && Files.exists(files.of(snapshot.lastIncluded()))) {
                     return count;
                 }
-                open.close(); // also if it was deleted, because the stream keeps its space
+                open.close(); // also for a deleted file, whose disk space an open stream would retain
             } catch (IOException e) {
                 if (state != null) {
                     state.close();

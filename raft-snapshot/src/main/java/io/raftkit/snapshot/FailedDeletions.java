@@ -5,7 +5,10 @@ import io.raftkit.spi.RiskSource;
 import java.io.IOException;
 import java.util.List;
 
-/** Old snapshots that stay fill the disk. One failure is no risk, because Windows keeps a file while it is read. */
+/**
+ * Reports a risk if old snapshots cannot be deleted, because they fill the disk. Deletion must fail after two
+ * consecutive snapshots: a single failure is normal on Windows, which cannot delete a file that is being read.
+ */
 final class FailedDeletions implements RiskSource {
 
     // Guarded by the store.
@@ -19,7 +22,7 @@ final class FailedDeletions implements RiskSource {
         if (failedBefore) {
             risks = List.of(new Risk(
                     Risk.Kind.SNAPSHOTS_FAIL,
-                    "old snapshots cannot be deleted: " + cause + ". Mend that, then take a snapshot"));
+                    "old snapshots cannot be deleted: " + cause + ". Fix the cause, then take a snapshot"));
         }
     }
 

@@ -38,14 +38,15 @@ import org.slf4j.LoggerFactory;
  * <p>A snapshot is written to a temporary file, synced and renamed, and the directory is synced; only then are older
  * snapshots deleted. A crash at any time leaves the earlier snapshots, with or without the new one. An incomplete file,
  * or one with a wrong checksum, is never served: {@link #latest} skips it with a warning, and a stream that finds
- * damage fails before it returns a wrong byte. A node then takes a new one, and the file moves to {@code damaged-N}.
+ * damage fails before it returns a wrong byte. The node then takes a new snapshot, and the corrupt file moves to
+ * {@code damaged-N}.
  *
  * <p>A snapshot from another server is received into {@code snapshot-<index>-<term>.raft.part}. This file survives
  * crashes, and complete chunks in it are not requested again.
  *
- * <p>From feature level 2 on, the immutable files of {@link io.raftkit.spi.StateFiles} are not copied into that file.
- * They are hard links in a directory beside it, {@code <name>.<random>.files}, and are not compressed. Each has one
- * checksum, which a stream verifies before it returns the file's last byte.
+ * <p>From feature level 2 on, the immutable files of {@link io.raftkit.spi.StateFiles} are not copied into the snapshot
+ * file. They are hard links in a directory beside it, {@code <name>.<random>.files}, and are not compressed. Each has
+ * one checksum, which a stream verifies before it returns the file's last byte.
  *
  * <p>{@code docs/internals/FORMATS.md} describes the format.
  *
@@ -67,13 +68,13 @@ public final class FileSnapshotStore implements SnapshotStore, CheckpointStore, 
 
     private final DamagedSnapshots damaged;
 
-    /** Verified files, because leaders ask for the latest snapshot often. */
+    /** A cache of the files whose header and trailer were verified. Leaders ask for the latest snapshot often. */
     private final Map<Path, InspectedFile> inspected = new HashMap<>();
 
     private final SnapshotFileWriter.Completion completion = new FileCompletion();
     private long writers;
 
-    /** The last snapshot that was received. Its checksum was just verified, so its files are linked unread. */
+    /** The last snapshot received. It was just verified, so a restore can link its files without reading them again. */
     private @Nullable Snapshot justReceived;
 
     /**
@@ -119,8 +120,8 @@ public final class FileSnapshotStore implements SnapshotStore, CheckpointStore, 
     }
 
     /**
-     * A store with these settings for a directory that a host gives to a replica. It takes no lock, which would keep a
-     * file open for each group, and creates the directory only for the first snapshot.
+     * Returns a store with the same settings for one replica on a multi-group host. That store takes no directory lock,
+     * which would keep a file open for each group, and creates its directory only for the first snapshot.
      */
     public FileSnapshotStore ofReplica() {
         return new FileSnapshotStore(files, keep, codec, true);
@@ -252,7 +253,7 @@ public final class FileSnapshotStore implements SnapshotStore, CheckpointStore, 
             if (each.index() < index) {
                 delete(files.of(each.lastIncluded()));
                 isSynced = false;
-                prepare(); // deletes its linked files, once a crash cannot bring it back
+                prepare(); // syncs the deletion, then deletes the snapshot's linked files
             }
         }
     }
@@ -383,8 +384,9 @@ public final class FileSnapshotStore implements SnapshotStore, CheckpointStore, 
     }
 
     /**
-     * Damaged snapshots are counted apart: they must not displace an intact one that would replace them. And they must
-     * not pile up, because a damaged file of the state is linked into every new snapshot.
+     * Deletes snapshots beyond the number to keep. Corrupt snapshots are counted separately, so that they never
+     * displace an intact fallback. They are limited too, because a corrupt state file is linked into every new
+     * snapshot.
      */
     private void deleteOlder() {
         int kept = 0;
@@ -409,7 +411,7 @@ public final class FileSnapshotStore implements SnapshotStore, CheckpointStore, 
         deletions.roundEnds();
     }
 
-    /** Windows may keep a file while it is read. That must not keep the older ones, too. */
+    /** Deletes a file. A failure, as on Windows while the file is open, must not prevent the other deletions. */
     private void delete(Path file) {
         try {
             Files.deleteIfExists(file);
@@ -421,7 +423,7 @@ public final class FileSnapshotStore implements SnapshotStore, CheckpointStore, 
         }
     }
 
-    /** Deletes the linked files of snapshots that are gone or replaced; only once a crash cannot undo that. */
+    /** Deletes the linked files of deleted or replaced snapshots, but only after that change is durable. */
     private synchronized void deleteUnusedLinks() {
         try {
             for (Map.Entry<Path, Path> each : files.linked().entrySet()) {

@@ -52,7 +52,7 @@ final class OpenFiles {
                 .collect(Collectors.toSet());
     }
 
-    /** Windows does not replace a file that is open. Its streams then fail, as for a snapshot that was deleted. */
+    /** Renames a file. Windows cannot replace an open file, so on failure this closes its streams and retries. */
     void rename(Path temporary, Path file) throws IOException {
         try {
             Files.move(temporary, file, ATOMIC_MOVE);

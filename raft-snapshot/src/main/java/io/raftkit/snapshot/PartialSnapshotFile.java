@@ -79,7 +79,7 @@ final class PartialSnapshotFile implements SnapshotStore.Partial, LinkedFiles.Us
         }
     }
 
-    /** The complete snapshot that the file describes; empty if it is unusable or does not name the receiver. */
+    /** The snapshot that a partial file is for; empty if the file is unusable or belongs to another incarnation. */
     static Optional<Snapshot> announcedBy(Path partial, Incarnation receiver) throws IOException {
         try (FileChannel channel = FileChannel.open(partial, READ)) {
             SnapshotHeader header = SnapshotHeader.read(channel, partial);

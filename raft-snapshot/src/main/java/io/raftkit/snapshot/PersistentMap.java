@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class PersistentMap<K extends Comparable<? super K>, V> implements Iterable<Map.Entry<K, V>> {
     private final @Nullable Node<K, V> root;
 
-    /** Whether it is part of a declared state, or derived from such a map. */
+    /** Whether this map is part of a {@code DeclaredStateMachine}'s state, or was derived from such a map. */
     private final boolean isDeclared;
 
     private PersistentMap(@Nullable Node<K, V> root, boolean isDeclared) {
@@ -107,8 +107,9 @@ public final class PersistentMap<K extends Comparable<? super K>, V> implements 
     }
 
     /**
-     * Maps of a declared state, and those derived from them, are equal if their entries are. Any other map is equal
-     * only to itself, as in earlier releases: their commands must replay alike.
+     * Compares entries if both maps are part of a {@code DeclaredStateMachine}'s state, or were derived from such a
+     * map. Any other map is equal only to itself, as in earlier releases, so that old logs replay with the same
+     * results.
      */
     @Override
     public boolean equals(@Nullable Object other) {
@@ -149,7 +150,7 @@ public final class PersistentMap<K extends Comparable<? super K>, V> implements 
         return text.toString();
     }
 
-    /** Visits the entries that an earlier map lacks. Skips the subtrees that both share. */
+    /** Visits the entries that were added or changed since {@code earlier}. Skips subtrees that both maps share. */
     void forEachChange(PersistentMap<K, V> earlier, BiConsumer<K, V> visitor) {
         earlier.visitUnshared(root, visitor);
     }
@@ -228,7 +229,7 @@ public final class PersistentMap<K extends Comparable<? super K>, V> implements 
         return balanced(next, left, without(right, next.key));
     }
 
-    /** The entry of {@code at} above two balanced subtrees whose heights differ by at most two. */
+    /** Builds a balanced tree from the entry of {@code at} and two subtrees whose heights differ by at most two. */
     private static <K extends Comparable<? super K>, V> Node<K, V> balanced(
             Node<K, V> at, @Nullable Node<K, V> left, @Nullable Node<K, V> right) {
         if (left != null && left.height > height(right) + 1) {
@@ -279,7 +280,7 @@ public final class PersistentMap<K extends Comparable<? super K>, V> implements 
         final int height;
         final int size;
 
-        // Both fit into the object's padding. A thread that misses a write only repeats the work.
+        // These flags fit into the object's padding. They are not volatile: a stale read only repeats the freezing.
         boolean isEntryFrozen;
         boolean isTreeFrozen;
 

@@ -7,7 +7,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Makes {@link PersistentMap} a type of declared states. raft-core finds this class by its name. */
-@SuppressWarnings({"unchecked", "NullAway"}) // passes on the keys and values that the application has stored
+@SuppressWarnings({"unchecked", "NullAway"}) // forwards the application's keys and values unchanged
 record PersistentMapKind() implements MapKind {
     @Override
     public MapKind.Builder builder() {
@@ -35,7 +35,7 @@ record PersistentMapKind() implements MapKind {
 
     @Override
     public boolean hasNullKey(Object map) {
-        // Only the first key is never compared.
+        // A null key cannot be compared, so it can only be the map's sole key.
         return entries(map).size() == 1 && entries(map).iterator().next().getKey() == null;
     }
 

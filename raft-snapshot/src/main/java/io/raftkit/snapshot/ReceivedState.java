@@ -22,8 +22,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the bytes of a state as they arrive from another server: in chunks, but after a chunk that is an {@linkplain
- * FileLinks index}, in the files that it lists. The state machine can then link those. Thread-safe.
+ * Stores a snapshot's bytes as they arrive from another server. They normally go into chunks. After a chunk that is a
+ * {@linkplain FileLinks file index}, the following bytes go into the separate files that the index lists, so that the
+ * state machine can hard-link those files. Thread-safe.
  */
 final class ReceivedState {
     /** More than for chunks, so that a slow sync does not stop the transfer. A rate limit keeps the syncs small. */
@@ -37,7 +38,7 @@ final class ReceivedState {
     /** The files of the last index that are not complete. */
     private final Deque<FileLinks.Content> expected = new ArrayDeque<>();
 
-    /** The first of them, once it is begun. */
+    /** The first expected file, once writing it has started. */
     private @Nullable OpenFile current;
 
     /** Whether a sync of the directory has failed. A later one would not make the file's name durable. */
@@ -65,7 +66,9 @@ final class ReceivedState {
         chunks.truncate();
     }
 
-    /** An incomplete file can be verified only at its end. */
+    /**
+     * Keeps complete files with a correct checksum. An incomplete file is resumed, and verified when it is complete.
+     */
     private void resumeFiles() throws IOException {
         while (!expected.isEmpty() && Files.exists(state.nextFile())) {
             OpenFile file = new OpenFile(state.nextFile());
@@ -121,8 +124,8 @@ final class ReceivedState {
     }
 
     /**
-     * A file that was received in one go is kept even if it does not match the index, which may be ordinary bytes of a
-     * state that only look like one. The checksum of the whole state decides.
+     * Appends to the current file. A checksum mismatch is an error only if the file was resumed. Otherwise the index
+     * may be ordinary state data that happens to look like an index, so the checksum of the whole state decides.
      */
     private int appendToFile(Bytes bytes) throws IOException {
         FileLinks.Content content = expected.element();
@@ -139,7 +142,7 @@ final class ReceivedState {
         return count;
     }
 
-    /** A file with this name is left from an attempt that has lost something before it. */
+    /** Starts the next file, replacing any leftover of an earlier attempt. */
     private OpenFile beginFile() throws IOException {
         Path path = state.nextFile();
         Files.deleteIfExists(path);

@@ -1,9 +1,9 @@
 package io.raftkit.snapshot;
 
 /**
- * The compression of the files that a {@link FileSnapshotStore} writes. Every store reads all of them, and servers
- * exchange the uncompressed state. So members of a cluster may use different settings, and a changed setting does not
- * affect existing snapshots.
+ * The compression of the files that a {@link FileSnapshotStore} writes. Every store reads every compression format, and
+ * servers exchange the uncompressed state. So members of a cluster may use different settings, and a changed setting
+ * does not affect existing snapshots.
  */
 public enum SnapshotCompression {
     /** No compression. */

@@ -45,7 +45,7 @@ final class SnapshotFiles {
     private static final String CHECKPOINT = "checkpoint";
     private static final String FILES = ".files";
 
-    /** A directory of linked files. The groups: the snapshot's file, and what follows if that is not complete. */
+    /** Matches a directory of linked files. Group 1 is the snapshot's name, group 2 its suffix while incomplete. */
     private static final Pattern LINKED =
             Pattern.compile("(" + COMPLETE.pattern() + ")(?:\\.\\p{XDigit}{16}|(\\.part|\\.\\d+\\.tmp))\\.files");
 
@@ -80,7 +80,7 @@ final class SnapshotFiles {
         try {
             DurableFiles.createDirectories(missing);
         } catch (IOException e) {
-            throw new IOException("cannot keep snapshots in " + directory + ": cannot make " + missing, e);
+            throw new IOException("cannot keep snapshots in " + directory + ": cannot create " + missing, e);
         }
     }
 
@@ -97,7 +97,7 @@ final class SnapshotFiles {
         return Files.notExists(file) ? Bytes.EMPTY : Bytes.wrap(Files.readAllBytes(file));
     }
 
-    /** An empty note needs no space. */
+    /** Saves the note. An empty note deletes the file, which also works on a full disk. */
     void writeNote(Bytes note) throws IOException {
         if (note.isEmpty()) {
             DurableFiles.delete(directory.resolve(NOTE));
@@ -208,7 +208,7 @@ final class SnapshotFiles {
         }
     }
 
-    /** The directories of linked files, each with the file that it is named after. That may be missing. */
+    /** Maps each directory of linked files to its snapshot file, which may no longer exist. */
     Map<Path, Path> linked() throws IOException {
         Map<Path, Path> found = new LinkedHashMap<>();
         for (Path each : list(LINKED, Comparator.naturalOrder())) {
@@ -223,7 +223,7 @@ final class SnapshotFiles {
         return list(PARTIAL, Comparator.reverseOrder());
     }
 
-    /** The padding makes the order of the names that of the indexes. */
+    /** Pads the numbers with zeros, so that file names sort by index. */
     private static String name(LogId lastIncluded) {
         return String.format(Locale.ROOT, "snapshot-%020d-%020d.raft", lastIncluded.index(), lastIncluded.term());
     }

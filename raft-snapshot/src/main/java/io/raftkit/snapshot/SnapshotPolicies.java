@@ -12,7 +12,7 @@ public final class SnapshotPolicies {
     private SnapshotPolicies() {}
 
     /**
-     * After a number of applied entries.
+     * Takes a snapshot after {@code count} applied entries.
      *
      * @param count at least 1
      */
@@ -22,7 +22,7 @@ public final class SnapshotPolicies {
     }
 
     /**
-     * After a number of applied bytes of log.
+     * Takes a snapshot after {@code bytes} of applied log entries.
      *
      * @param bytes at least 1
      */
@@ -32,7 +32,8 @@ public final class SnapshotPolicies {
     }
 
     /**
-     * After an interval, if entries were applied in it. A node that applies nothing takes no snapshots.
+     * Takes a snapshot after an interval, if entries were applied in it. A node that applies nothing takes no
+     * snapshots.
      *
      * @param time more than zero
      */
@@ -43,8 +44,8 @@ public final class SnapshotPolicies {
     }
 
     /**
-     * When the log has grown by a multiple of the last snapshot's size. So a large state adds no more snapshot writes
-     * for each byte of log than a small one.
+     * Takes a snapshot when the log has grown by {@code factor} times the size of the last snapshot. This keeps the
+     * write amplification of snapshots constant as the state grows.
      *
      * @param factor more than zero; with 1, a node writes about as many bytes of snapshots as of log
      * @param leastBytes the minimum growth of the log, whatever the size of the last snapshot; at least 1
@@ -57,17 +58,17 @@ public final class SnapshotPolicies {
         return since -> since.logBytes() >= Math.max((double) leastBytes, factor * since.snapshotBytes());
     }
 
-    /** Only on request. The log grows until then. */
+    /** Takes snapshots only on request. The log grows until then. */
     public static SnapshotPolicy manual() {
         return since -> false;
     }
 
-    /** When both policies are due. */
+    /** Takes a snapshot when both policies are due. */
     public static SnapshotPolicy and(SnapshotPolicy first, SnapshotPolicy second) {
         return since -> first.isDue(since) && second.isDue(since);
     }
 
-    /** When one of the policies is due. */
+    /** Takes a snapshot when either policy is due. */
     public static SnapshotPolicy or(SnapshotPolicy first, SnapshotPolicy second) {
         return since -> first.isDue(since) || second.isDue(since);
     }

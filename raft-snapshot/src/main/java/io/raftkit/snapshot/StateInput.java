@@ -76,7 +76,7 @@ final class StateInput extends InputStream implements FileLinks.Input, LinkedFil
         return linked != null;
     }
 
-    /** Lets {@link #link} rely on the files, because they were just verified. */
+    /** Lets {@link #link} skip reading the files, because they were just verified. */
     void linkUnread() {
         linksUnread = true;
     }

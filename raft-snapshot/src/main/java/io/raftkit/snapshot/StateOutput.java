@@ -29,7 +29,7 @@ final class StateOutput extends OutputStream implements FileLinks.Output, Linked
     private volatile boolean hasDraft;
     private long linkedBytes;
 
-    // At the end of the last file: the checksum of the state, and the length and checksum of its part in chunks.
+    // Values at the end of the last linked file: the state's checksum, and the length and checksum of the chunks.
     private int stateCrcThen;
     private long chunkedThen;
     private int chunkedCrcThen;
@@ -41,7 +41,7 @@ final class StateOutput extends OutputStream implements FileLinks.Output, Linked
         this.isLinking = allowsFiles();
     }
 
-    /** Below this level, an earlier version must be able to read the snapshot. */
+    /** Whether the feature level allows linked files. Below level 2, older releases must be able to read snapshots. */
     boolean allowsFiles() {
         return chunks.metadata().configuration().levels().features() >= Levels.REVISED_RULES;
     }
@@ -78,7 +78,7 @@ final class StateOutput extends OutputStream implements FileLinks.Output, Linked
                 if (channel.size() != content.length()) {
                     throw new IOException(file + " has " + channel.size() + " bytes instead of " + content.length());
                 }
-                channel.force(true); // its writer may not have
+                channel.force(true); // the file's creator may not have synced it
             }
             add(content);
         }
@@ -108,7 +108,10 @@ final class StateOutput extends OutputStream implements FileLinks.Output, Linked
         chunkedCrcThen = chunks.crc();
     }
 
-    /** Checksums are linear: this replaces the start of the chunks by the start of the state in their checksum. */
+    /**
+     * The checksum of the state so far. CRCs are linear, so it follows from the checksum of all chunks, by replacing
+     * the chunks before the last linked file with the whole state up to that point.
+     */
     private int stateCrc() {
         return Crc32c.combined(stateCrcThen ^ chunkedCrcThen, chunks.crc(), chunks.taken() - chunkedThen);
     }

@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
  * Calls the zstd library, which is an optional dependency. Only this class refers to it, so the others load without it.
  */
 final class ZstdChunks {
-    /** Higher levels take more time than they save bytes: docs/adr/0016. */
+    /** Higher levels save too little space for their processor time (ADR 0016). */
     private static final int LEVEL = 1;
 
     private ZstdChunks() {}
