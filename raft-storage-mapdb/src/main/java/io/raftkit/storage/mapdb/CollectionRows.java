@@ -46,7 +46,7 @@ final class CollectionRows {
                 rows.accept(bytes(name, map.getKeySerializer(), key), bytes("", map.getValueSerializer(), value)));
     }
 
-    /** Other objects are only counted: their text may depend on the process. */
+    /** The text of a string or number. Other objects give "", because their text may differ between processes. */
     private static String plain(@Nullable Object value) {
         return value == null || value instanceof String || value instanceof Number ? String.valueOf(value) : "";
     }

@@ -26,8 +26,8 @@ public final class LogInspection {
     private LogInspection() {}
 
     /**
-     * Checks a log. The report on a shared log has only its first damage, and the shape of an empty log: see {@link
-     * #groups}.
+     * Checks a log. For a shared log, the report lists only the first corruption and an empty index range. Use
+     * {@link #groups} for the range of each group.
      *
      * @param directory as given to {@link MapDbLogStore#open(Path)}
      * @throws StorageException if there is no log, or it cannot be read at all
@@ -46,7 +46,7 @@ public final class LogInspection {
     }
 
     /**
-     * The owner of a log, without reading its segments. The group of a shared log is its deployment.
+     * The owner of a log, without reading its segments. For a shared log, the group is the deployment's name.
      *
      * @throws StorageException if there is no log
      */
@@ -75,8 +75,8 @@ public final class LogInspection {
     }
 
     /**
-     * Checks a log, and passes the batches of one group to {@code visitor}, in order. Of a shared log, it passes only
-     * the entries that the replica has now, with its last term and vote, and nothing if the log is damaged.
+     * Checks a log, and passes the batches of one group to {@code visitor}, in order. For a shared log, it passes only
+     * the replica's current entries, with its last term and vote, and nothing if the log is damaged.
      *
      * @throws StorageException if there is no log, it cannot be read at all, or the group has no replica in it
      */

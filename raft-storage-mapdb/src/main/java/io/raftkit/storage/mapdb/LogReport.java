@@ -19,7 +19,7 @@ import java.util.List;
  * @param unreadable the lost entries, ascending. If a truncation may have been lost, this includes the entries that it
  *     may have replaced
  * @param unfinishedBytes length of an incomplete write at the end of the log: a crash has torn it, or a running node is
- *     writing it. It was never acknowledged, and is no damage
+ *     writing it. It was never acknowledged, and does not count as corruption
  */
 public record LogReport(
         Owner owner,
@@ -34,7 +34,7 @@ public record LogReport(
         unreadable = List.copyOf(unreadable);
     }
 
-    /** Whether there is no damage. */
+    /** Whether there is not corruption. */
     public boolean isSound() {
         return damages.isEmpty();
     }

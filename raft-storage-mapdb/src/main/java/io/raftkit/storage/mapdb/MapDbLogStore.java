@@ -54,7 +54,7 @@ public final class MapDbLogStore implements LogStore, RiskSource, Verifiable {
     /**
      * A log in {@code directory}, which is created when the node starts if it does not exist.
      *
-     * @throws StorageException if the path exists and is no directory
+     * @throws StorageException if the path exists and is not a directory
      */
     public static MapDbLogStore open(Path directory) {
         return open(directory, MapDbOptions.defaults());
@@ -84,14 +84,20 @@ public final class MapDbLogStore implements LogStore, RiskSource, Verifiable {
         running = store;
         verifier = log.verifier();
         LOG.info(
-                "{}/{}: opened the log in {}: entries {} to {}, term {}",
+                "{}/{}: opened the log in {}: {}, term {}",
                 context.group(),
                 context.self(),
                 directory,
-                recovered.base().index() + 1,
-                recovered.lastIndex(),
+                describeEntries(recovered.base().index(), recovered.lastIndex()),
                 recovered.hardState().term());
         return recovered;
+    }
+
+    static String describeEntries(long base, long last) {
+        if (last > base) {
+            return "entries " + (base + 1) + " to " + last;
+        }
+        return base == 0 ? "no entries" : "no entries after index " + base;
     }
 
     private SegmentedLog openOrSetAside(Context context, Ownership ownership) throws IOException {

@@ -27,8 +27,9 @@ import org.slf4j.LoggerFactory;
  * writes of all groups durable.
  *
  * <p>Segments, recovery and the treatment of a full disk are those of a {@link MapDbLogStore}. A failed sync stops all
- * groups, and damage counts as the loss of all replicas. Entries of idle groups are copied out of old segments, so that
- * the files stay under twice the live bytes plus three segments. The format is described in {@code docs/internals/FORMATS.md}.
+ * groups, and corruption counts as the loss of all replicas on this host. Entries of idle groups are copied out of old
+ * segments, so that the files stay under twice the live bytes plus three segments. The format is described in
+ * {@code docs/internals/FORMATS.md}.
  *
  * <pre>{@code
  * RaftHost host = RaftHost.builder().log(MapDbSharedLog.open(Path.of("/var/lib/app/n1/log"))) ...
@@ -51,7 +52,7 @@ public final class MapDbSharedLog implements SharedLog, RiskSource {
     /**
      * A log in {@code directory}, which is created when the host starts if it does not exist.
      *
-     * @throws io.raftkit.error.StorageException if the path exists and is no directory
+     * @throws io.raftkit.error.StorageException if the path exists and is not a directory
      */
     public static MapDbSharedLog open(Path directory) {
         return open(directory, MapDbOptions.defaults());

@@ -38,29 +38,29 @@ import org.mapdb.serializer.GroupSerializer;
  * BTreeMap<String, byte[]> pairs = state.map("pairs", Serializer.STRING, Serializer.BYTE_ARRAY);
  * }</pre>
  *
- * <p>Extend {@link MapDbStateMachine} or {@link MapDbTypedStateMachine} to use it in a state machine. After {@link
- * #restore} or {@link #clear}, get the collections again.
+ * <p>Extend {@link MapDbStateMachine} or {@link MapDbTypedStateMachine} to use it in a state machine. After
+ * {@link #restore} or {@link #clear}, get the collections again.
  *
  * <p>One thread at a time may change the collections; others may read them meanwhile. Each page has a checksum, which
  * is verified when it is read from the disk.
  *
  * <p>From feature level 2 on, the files take at most three times the live data, counted with 40 bytes for each entry,
  * plus a journal of about the size of the cache. Each commit gives free space back, except while a snapshot is being
- * written; a large removal takes several commits. Snapshots hold no removed values, but may hold removed keys as bounds
- * of nodes.
+ * written; a large removal takes several commits. Snapshots hold no removed values, but may hold removed keys as
+ * separators in B-tree nodes.
  */
 public final class MapDbState implements AutoCloseable {
     private static final long CACHE_BYTES = 64 << 20;
     private static final long LEAST_CACHE_BYTES = 256 << 10;
     private static final String POSITION = "raftkit.position";
 
-    /** The least part of a migration that is done with each commit. */
+    /** The minimum number of bytes that each commit migrates from the old record format. */
     private static final long LEAST_MIGRATED_BYTES = 1 << 20;
 
-    /** A commit deletes records until so many bytes of pages have changed, or three quarters of the cache's size. */
+    /** A commit deletes garbage until this many page bytes have changed, or 3/4 of the cache size if that is more. */
     private static final long LEAST_DELETING_BYTES = 4 << 20;
 
-    /** The cache keeps one decoded node of a sorted map for so many of its bytes. */
+    /** One decoded B-tree node is cached for every this many bytes of the cache size. */
     private static final long CACHE_BYTES_PER_NODE = 16 << 10;
 
     private final PageStore pages;
@@ -74,7 +74,7 @@ public final class MapDbState implements AutoCloseable {
     /** Whether {@link #commit} was called since the state was opened or replaced. */
     private volatile boolean isCommitted;
 
-    /** The last commit does not use the pages from this one on. */
+    /** The number of the first page beyond those that the last commit uses. */
     private volatile long end;
 
     private MapDbState(PageStore pages, long cacheBytes) {
@@ -108,7 +108,7 @@ public final class MapDbState implements AutoCloseable {
         }
         if (Files.exists(directory.resolve("current"))) {
             throw new StorageException(directory + " has the file 'current', so it is a RocksDbState, not a MapDbState."
-                    + " Open it as that, or choose another directory");
+                    + " Use RocksDbState.open, or choose another directory");
         }
         try {
             return open(PageStore.open(directory, cacheBytes, cacheBytes / 2), cacheBytes);
@@ -153,9 +153,9 @@ public final class MapDbState implements AutoCloseable {
      * The hash map with this name, which is created if necessary. Its order differs between servers, so the result of a
      * command must not depend on it.
      *
-     * <p>Equal keys must have equal bytes: a key whose {@code hashCode()} differs between processes, such as a record
-     * with an enum, is placed by them. If a map has keys that are not found where they are, this method moves all its
-     * entries, which must fit on the heap for that.
+     * <p>Equal keys must serialize to equal bytes. If a key's {@code hashCode()} differs between processes, as for a
+     * record with an enum, the map hashes those bytes instead. If an existing map has keys stored under another hash,
+     * this method rehashes all its entries, which must then fit on the heap.
      *
      * <p>Do not add or remove keys inside {@code forEach}: use an iterator.
      */
@@ -164,20 +164,21 @@ public final class MapDbState implements AutoCloseable {
     }
 
     /**
-     * Wraps a serializer so that it hashes keys alike in every process, as {@link #hashMap} does. For the hash sets and
-     * hash maps that you create through {@link #db}; always open them with it.
+     * Wraps a key serializer so that hashes are the same in every process, as {@link #hashMap} does. Use the wrapper
+     * every time you create or open a hash set or hash map through {@link #db}.
      */
     public static <K> Serializer<K> hashedAlike(Serializer<K> keys) {
         return new HashedKeys<>(keys);
     }
 
     /**
-     * All other collections, and their settings. Always pass serializers: those that MapDB chooses do not work on
-     * current versions of Java. Do not commit or close the result. Do not let entries expire: times and sizes differ
-     * between servers, and {@code expireStoreSize} fails.
+     * The underlying MapDB database, for other collection types and settings. Always pass serializers: those that MapDB
+     * chooses do not work on current versions of Java. Do not commit or close the result. Do not let entries expire:
+     * times and sizes differ between servers, and {@code expireStoreSize} fails.
      *
      * <p>Hash sets and hash maps need {@link #hashedAlike}. Most maps that you open here or through {@link #freeze}
-     * need a change of final fields, for which JDK 26 and later have the flag {@code --enable-final-field-mutation}.
+     * require RaftKit to modify final fields. On JDK 26 and later, allow that with
+     * {@code --enable-final-field-mutation}.
      *
      * <p>Sorted maps keep large values outside their nodes by themselves. Do not use {@code valuesOutsideNodesEnable},
      * with which MapDB fails to iterate backwards, or a {@code maxNodeSize} below 6, with which its trees grow
@@ -187,7 +188,7 @@ public final class MapDbState implements AutoCloseable {
         return db;
     }
 
-    /** For a state machine that implements {@link Verifiable} without the base classes of this package. */
+    /** The verifier to return if your state machine implements {@link Verifiable} without extending a base class. */
     public Verifier verifier() {
         return pages.damage();
     }
@@ -224,7 +225,10 @@ public final class MapDbState implements AutoCloseable {
         }
     }
 
-    /** Bounds the journal and the time of a commit, but never lets the files grow while they have garbage. */
+    /**
+     * Whether this commit may delete more garbage. The limit bounds the journal size and the commit time, but is
+     * ignored if the files would otherwise grow.
+     */
     private boolean mayDelete() {
         return pages.changedBytes() < Math.max(LEAST_DELETING_BYTES, cacheBytes * 3 / 4)
                 || (store.records() instanceof PackedRecords packed
@@ -262,7 +266,7 @@ public final class MapDbState implements AutoCloseable {
         };
     }
 
-    /** A node commits before each capture, unless it takes the state machine for one on the heap. */
+    /** Freezes the last commit. If there is none, the node probably does not know that the state machine is durable. */
     private FrozenPages lastCommit() {
         if (!isCommitted && pages.changedBytes() > 0) {
             throw new IllegalStateException("the MapDbState was never committed, so a snapshot would lack its changes."
@@ -286,7 +290,7 @@ public final class MapDbState implements AutoCloseable {
     }
 
     private void closeCollections() {
-        if (!db.isClosed()) { // otherwise restoring has failed before
+        if (!db.isClosed()) { // already closed if an earlier restore failed
             db.close();
         }
     }
@@ -302,8 +306,8 @@ public final class MapDbState implements AutoCloseable {
     }
 
     /**
-     * The collections as of the last {@link #commit}, while these go on changing. Only reading is allowed. The disk
-     * needs room for the pages that change until you close the result.
+     * Returns a read-only view of the collections as of the last {@link #commit}. The live collections can keep
+     * changing. The disk needs room for the pages that change until you close the result.
      *
      * @throws IllegalStateException as {@link #capture} does
      */
@@ -317,7 +321,7 @@ public final class MapDbState implements AutoCloseable {
         }
     }
 
-    /** Releases the files. Changes since the last commit are lost, and the log has them. */
+    /** Releases the files. Changes since the last commit are discarded; the node replays them from the log. */
     @Override
     public void close() {
         try {

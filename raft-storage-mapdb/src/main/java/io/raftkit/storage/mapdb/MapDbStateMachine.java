@@ -10,8 +10,8 @@ import java.io.InputStream;
 import java.util.function.BiConsumer;
 
 /**
- * A state machine that keeps its state in a {@link MapDbState}. Subclasses apply commands and answer queries, and
- * extend {@link #restore}, after which they must get their collections again.
+ * A state machine that keeps its state in a {@link MapDbState}. Subclasses apply commands and answer queries. A restore
+ * invalidates the collections, so override {@link #restore} to call {@code super.restore} and then get them again.
  */
 public abstract class MapDbStateMachine implements DurableStateMachine, StateRows, AutoCloseable, Verifiable {
     private final MapDbState state;

@@ -27,7 +27,7 @@ public interface MapDbStorageModule {
         return MapDbLogStore.open(directory);
     }
 
-    /** Included by the module. It is a type of its own, because a released interface gains no abstract method. */
+    /** Declares the optional binding. It is separate because a new abstract method would break the released module. */
     @Module
     interface Options {
         /** The options, if the application binds them. */

@@ -29,20 +29,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The two formats of a {@link MapDbState} and of its snapshots. Each commit has the format of the feature level in its
- * position, and a snapshot that of its commit. So below level 2, earlier releases can read both, whether the state was
- * created, opened or restored.
+ * The two formats of a {@link MapDbState} and of its snapshots. A commit uses the format of the feature level that its
+ * position records, and a snapshot uses the format of the commit that it captures. So below level 2, earlier releases
+ * can read both, whether the state was created, opened or restored.
  */
 final class StateFormat {
     private static final Logger LOG = LoggerFactory.getLogger(StateFormat.class);
 
-    /** Begins a snapshot with the pages of {@link DirectRecords}. */
+    /** The magic number of a snapshot with the pages of {@link DirectRecords}. */
     private static final int PAGES = 0x524b_5331; // RKS1
 
-    /** Begins one with the used parts of the pages of {@link PackedRecords}. */
+    /** The magic number of a snapshot with the used parts of the pages of {@link PackedRecords}. */
     private static final int CELLS = 0x524b_5332; // RKS2
 
-    /** Begins one with single records, which is taken during a migration, or to leave out {@link Garbage}. */
+    /** The magic number of a record-by-record snapshot, used during a migration or to omit {@link Garbage}. */
     private static final int RECORDS = 0x524b_5333; // RKS3
 
     private static final int BUFFER_BYTES = 1 << 16;
@@ -69,7 +69,7 @@ final class StateFormat {
         }
     }
 
-    /** Gives the records the format that a commit with this position needs. */
+    /** Converts the records to the format that a commit with this position needs. */
     static void adapt(StateStore store, PageStore pages, Bytes position) {
         boolean isPacked = store.records() instanceof PackedRecords;
         if (isPacked && needsEarlierFormat(position)) {
@@ -79,12 +79,15 @@ final class StateFormat {
             }
             store.convert(records -> unpack((PackedRecords) records, pages));
         } else if (!isPacked && !needsEarlierFormat(position)) {
-            LOG.info("the {} begins to move to the format of feature level 2, in a step with each commit", pages);
+            LOG.info("the {} starts migrating to the format of feature level 2; each commit migrates a part", pages);
             store.convert(records -> PackedRecords.beginMigration(pages));
         }
     }
 
-    /** A state is new, and usually small, if it needs this: it does not know the level before its first commit. */
+    /**
+     * Converts to the format of feature level 1 by copying all records. That is usually cheap, because the state is
+     * new: it starts in the packed format, and learns the cluster's level only at its first commit.
+     */
     private static Records unpack(PackedRecords records, PageStore pages) {
         Path copy = pages.temporaryFile();
         try {
@@ -122,7 +125,7 @@ final class StateFormat {
         out.flush();
     }
 
-    /** Replaces the pages by a snapshot. Calls {@code beforeChange} once that has turned out to be one. */
+    /** Replaces the pages with a snapshot. Calls {@code beforeChange} after the snapshot's header is validated. */
     static void readSnapshot(InputStream source, PageStore pages, Runnable beforeChange) throws IOException {
         PushbackInputStream peeked = new PushbackInputStream(source);
         DataInputStream in = new DataInputStream(peeked);

@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * from other files.
  *
  * <p>Direct I/O writes whole blocks of the file system. If a write begins or ends within a block, the rest of the block
- * is filled with its present content: the last block written is kept in memory, and blocks not written to yet are zero.
- * The final block of the file is kept too: it has bytes of its own, which change between the other writes.
+ * is filled with its current content: the last block written is kept in memory, and blocks not written to yet are zero.
+ * The final block of the file is kept too: it holds the durable mark and the seal, which are written between the
+ * appends.
  *
  * <pre>
  *   blocks    |---------------|---------------|---------------|
@@ -166,7 +167,7 @@ public final class DirectWriter implements Closeable {
         return count;
     }
 
-    /** Copies the block at {@code offset} of the file to the stage. */
+    /** Copies the block at {@code offset} of the file to the staging buffer. */
     private void load(long offset, int at) {
         if (offset == lastBlockAt) {
             stage.put(at, lastBlock, 0, blockBytes);

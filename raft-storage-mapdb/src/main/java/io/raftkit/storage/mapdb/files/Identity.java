@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param incarnation identifies this log among all that the node has had
  * @param former incarnation of the damaged log that was set aside before this one; null if there was none
- * @param format at least the highest format of the segments. A version that does not know it refuses the log here, and
- *     does not take the segments for damaged
+ * @param format at least the highest format of the segments. A version that does not know it refuses the log here,
+ *     instead of reporting the segments as corrupt
  * @param isShared whether this is the log of a host: {@code group} is then its deployment, and the format is 2
  */
 public record Identity(

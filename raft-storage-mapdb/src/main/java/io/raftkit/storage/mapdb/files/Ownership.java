@@ -47,12 +47,12 @@ public final class Ownership implements AutoCloseable {
     }
 
     /**
-     * The server that wants a directory.
+     * The server that asks to own a directory.
      *
      * @param group its Raft group, or the deployment of a host
      * @param isShared whether it is a host
      * @param format of a new log
-     * @param incarnations names a new log
+     * @param incarnations supplies the incarnation of a new log
      */
     public record Claim(
             GroupId group,
@@ -61,7 +61,7 @@ public final class Ownership implements AutoCloseable {
             int format,
             EventLoop clock,
             Supplier<Incarnation> incarnations) {
-        /** The claim of a lone node. */
+        /** The claim of a standalone node. */
         public static Claim of(LogStore.Context node, int format) {
             return new Claim(
                     node.group(), node.self(), false, format, node.disk(), () -> new Incarnation(UUID.randomUUID()));
@@ -110,7 +110,7 @@ public final class Ownership implements AutoCloseable {
 
     private static String notWritable(StoreDirectory directory) {
         return directory + " cannot be created or written by user '" + System.getProperty("user.name")
-                + "': give that user the right, or choose another directory";
+                + "': give that user write permission, or choose another directory";
     }
 
     /** Reads and checks the identity; empty if the directory has no owner yet. */

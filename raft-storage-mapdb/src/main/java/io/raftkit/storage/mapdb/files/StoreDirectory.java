@@ -61,7 +61,7 @@ public record StoreDirectory(Path path) {
     }
 
     public Path segment(long number) {
-        // A first String.format takes longer than to open a small log.
+        // Avoids String.format, whose first call takes longer than opening a small log.
         String digits = Long.toString(number);
         return path.resolve("0".repeat(SEGMENT_DIGITS - digits.length()) + digits + ".seg");
     }
@@ -84,7 +84,7 @@ public record StoreDirectory(Path path) {
         }
     }
 
-    /** Refuses a path that exists and is no directory. */
+    /** Refuses a path that exists and is not a directory. */
     public void check() {
         if (Files.exists(path) && !Files.isDirectory(path)) {
             throw new StorageException(path + " is not a directory: name a directory for the log");
@@ -158,7 +158,7 @@ public record StoreDirectory(Path path) {
         }
     }
 
-    /** The file system, if even overwriting a file needs free space there. */
+    /** The file system if it is copy-on-write, so that even overwriting a file needs free space; otherwise empty. */
     public Optional<FileStore> copyOnWrite() {
         try {
             return Optional.of(Files.getFileStore(path)).filter(store -> COPY_ON_WRITE.contains(store.type()));

@@ -12,7 +12,7 @@ import java.util.List;
  * <p>Example: append 8 and 9, truncate after 8, append 9' makes one batch with 8 and 9'.
  */
 public final class BatchBuilder {
-    /** The list of the only append so far, or, if {@link #isOwn}, a list of several. */
+    /** The caller's list after a single append, or a private copy (see {@link #isOwn}) after further changes. */
     private List<LogEntry> entries = List.of();
 
     private boolean isOwn;

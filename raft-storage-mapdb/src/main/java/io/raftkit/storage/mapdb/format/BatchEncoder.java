@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/** Encodes batches without garbage, see {@link BatchFormat}. */
+/** Encodes batches without allocating objects. See {@link BatchFormat}. */
 public final class BatchEncoder {
     private BatchEncoder() {}
 

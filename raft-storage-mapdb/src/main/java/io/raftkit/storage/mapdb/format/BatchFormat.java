@@ -100,9 +100,10 @@ public final class BatchFormat {
     }
 
     /**
-     * Skips ends and headers of batches, which are not verified.
+     * Skips the end stamps and headers between batches, without verifying them.
      *
-     * <p>A record cannot be mistaken for an end: it would begin with a length of more than 1 GiB, the limit of a write.
+     * <p>A record cannot be mistaken for an end stamp: it would begin with a length of more than 1 GiB, the limit of a
+     * write.
      *
      * @return offset of the next record from {@code at} on, at most the length of {@code source}
      */
@@ -166,7 +167,7 @@ public final class BatchFormat {
         }
         if (Stamp.sequence(source.slice(end), Stamp.BATCH, place.plus(end))
                 != head.chain().sequence()) {
-            throw new CorruptRecordException("its end is not there");
+            throw new CorruptRecordException("its end stamp is missing");
         }
         Batch batch = new Batch(head.after(), head.reset(), head.hardState(), entries);
         return new Link(batch, source.length(), head.previous(), head.chain());

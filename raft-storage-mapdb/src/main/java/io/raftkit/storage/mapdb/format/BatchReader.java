@@ -151,7 +151,7 @@ public final class BatchReader {
         return isFirst ? beforeFirst : Math.min(beforeFirst, claimed);
     }
 
-    /** Whether the bytes in the place of a header may be left from the file's earlier use, and so say nothing. */
+    /** Whether these header bytes may be left over from an earlier use of the file, and so cannot be trusted. */
     private boolean isOfEarlierUse(Bytes header) {
         return search.kind() == SegmentKind.REUSED
                 && (header.intAt(0) != SegmentWriter.MAGIC
@@ -171,7 +171,7 @@ public final class BatchReader {
         }
     }
 
-    /** Saves the checksum of up to a segment at most offsets: a type is small, and no term reaches 2^48. */
+    /** A cheap filter that avoids a checksum at most offsets: entry types are small, and no term reaches 2^48. */
     private static boolean mayBeRecord(Bytes header) {
         int typeAndTerm = header.intAt(RECORD_TYPE_AT);
         return typeAndTerm >>> 24 != 0 && (typeAndTerm & 0xF0FFFF00) == 0;

@@ -7,7 +7,7 @@ import io.raftkit.storage.mapdb.segment.Tail;
 public final class Loss {
     private Loss() {}
 
-    /** The newest batches are lost: they follow {@code last}, and are known to reach {@code lost}. */
+    /** Describes the loss of the newest batches, which follow {@code last} and reach at least {@code lost}. */
     public static String ofTail(Tail tail, LogId last, LogId lost) {
         return tail.isFollowed()
                 ? between(last, lost)
@@ -15,7 +15,8 @@ public final class Loss {
     }
 
     /**
-     * Batches are lost between {@code last}, the last readable entry, and {@code after}, which the next batch follows.
+     * Describes the loss of batches between {@code last}, the last readable entry, and {@code after}, which the next
+     * batch follows.
      */
     public static String between(LogId last, LogId after) {
         return after.index() > last.index()

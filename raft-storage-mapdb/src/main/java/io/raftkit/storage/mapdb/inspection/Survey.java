@@ -46,7 +46,7 @@ public final class Survey {
     private final List<Damage> damages = new ArrayList<>();
     private long unfinished;
 
-    /** Whether the visitor runs, or has thrown. */
+    /** True while the visitor runs, so that its exceptions are not mistaken for a concurrent compaction. */
     private boolean isVisiting;
 
     // The segment that is being read.
@@ -83,7 +83,7 @@ public final class Survey {
         return new LogReport(owner, log.shape(), segments, damages, log.unreadable(), unfinished);
     }
 
-    /** Reads a segment. Returns false if the newest one is gone: the log then consists of later ones. */
+    /** Reads a segment. Returns false if compaction has deleted the newest listed one, so the survey must restart. */
     private boolean segment(long segmentNumber, boolean isActive) throws IOException {
         int known = damages.size();
         // A running node may delete the file, or rename it and then overwrite it, even while it is open here.
@@ -98,7 +98,7 @@ public final class Survey {
                 throw e;
             }
         }
-        // Compaction has removed it meanwhile, and all segments before it.
+        // Compaction has removed this segment and all earlier ones meanwhile, so forget what they contained.
         log = new SurveyedLog();
         previousHeader = null;
         segments.clear();
@@ -213,7 +213,7 @@ public final class Survey {
         }
     }
 
-    /** The frame of a segment whose header is lost: format 1 if any batch with entries can be read as that. */
+    /** Guesses the frame of a segment with a corrupt header: format 1 if a non-empty batch decodes in that format. */
     private SegmentFrame guessFrame(Volume volume) {
         SegmentFrame original =
                 new SegmentFrame(number, size, identity.incarnation(), SegmentKind.ORIGINAL, Chain.START);
@@ -229,7 +229,7 @@ public final class Survey {
 
     /** Reads all batches of the segment, and returns the end of the last one. */
     private long scan(Volume volume, SegmentFrame frame, boolean isActive) {
-        // Before the batches: a running node may write more of them, and mark those.
+        // Read the mark first. Otherwise a running node could mark batches that this scan has not seen.
         long marked = size == frame.size() ? DurableMark.read(volume, frame) : -1;
         BatchReader reader = new BatchReader(Window.of(volume, Math.min(size, frame.batchesEnd())), frame);
         long at = SegmentHeader.BYTES;

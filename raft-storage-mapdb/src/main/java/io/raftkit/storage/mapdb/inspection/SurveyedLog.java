@@ -68,7 +68,7 @@ public final class SurveyedLog {
         return chain;
     }
 
-    /** Batches are lost; after them the log ended at {@code end}. */
+    /** Skips over lost batches. After those batches, the log ended at {@code end}. */
     public void jump(LogId end, Chain after, HardState state, BatchReader.Salvage salvage) {
         // If the log still ends in the same term, no leader has truncated it meanwhile (§5.3).
         boolean isSame = end.term() == last.term() && end.index() >= last.index();
@@ -89,7 +89,7 @@ public final class SurveyedLog {
         hardState = state;
     }
 
-    /** The last batches of the log are lost. */
+    /** Records that the last batches of the log are lost. */
     public void lose(LogId end, BatchReader.Salvage salvage) {
         jump(end, Objects.requireNonNull(chain), hardState, salvage);
     }

@@ -11,12 +11,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot of the places of some entries. It is made under the lock of {@link Segments}, and read without it, while
- * other threads write to the log. This is safe: {@link #read} keeps the segments open, and the file of an
- * open segment is not reused.
+ * The file positions of the entries to read. The plan is made under the lock of {@link Segments}, and read without it,
+ * while other threads write to the log. This is safe: {@link #read} keeps the segments open, and the file of an open
+ * segment is not reused.
  */
 final class ReadPlan {
-    /** Runs with smaller gaps between them are read at once. */
+    /** Runs that are at most this far apart are fetched with a single read. */
     private static final int GAP_BYTES = 4096;
 
     private static final int PIECE_BYTES = 8 << 20;
@@ -270,7 +270,7 @@ final class ReadPlan {
             if (entry.index() == index) {
                 return entry;
             }
-            throw damaged(extent, index, "there is " + entry);
+            throw damaged(extent, index, "there is " + entry + " in its place");
         } catch (CorruptRecordException e) {
             throw damaged(extent, index, String.valueOf(e.getMessage()));
         }

@@ -139,7 +139,7 @@ final class Recovery {
         String entries =
                 lost.isEmpty() ? "" : ". Unreadable entries: " + lost.toString().replaceAll("[\\[\\]]", "");
         return new DamagedLogException(
-                first.getMessage() + entries + ". Give the node an empty directory (MapDbOptions.onDamage does) and"
+                first.getMessage() + entries + ". Give the node an empty directory (or set onDamage=SET_ASIDE) and"
                         + " re-add it as a learner. Restore a copy only if it was made after the node last stopped",
                 lost);
     }

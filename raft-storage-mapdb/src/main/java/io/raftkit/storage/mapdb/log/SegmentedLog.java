@@ -49,7 +49,7 @@ public final class SegmentedLog implements BlockingLog, IdleMark, RiskSource, Ve
     private final Ownership ownership;
     private final SegmentFiles files;
 
-    /** The format of the next segment. Never falls. */
+    /** The format of the next segment. Never decreases. */
     private final IntSupplier format;
 
     private final RecoveredLog recovered;
@@ -67,7 +67,7 @@ public final class SegmentedLog implements BlockingLog, IdleMark, RiskSource, Ve
     /** Segments without an entry after this index are still to be deleted, see {@link #compact}. */
     private long obsoleteUpTo = NONE;
 
-    /** After a failed deletion, the next one could leave a gap. The next change of the log fails with this cause. */
+    /** The cause of a failed segment deletion. All later changes fail, since another deletion could leave a gap. */
     private @Nullable Exception failedDeletion;
 
     /** Continues a log that {@link Recovery} has read. */
@@ -186,7 +186,7 @@ public final class SegmentedLog implements BlockingLog, IdleMark, RiskSource, Ve
         }
     }
 
-    /** Gives up one spare after the other until the batch fits. */
+    /** Deletes spare files, one at a time, until there is disk space for the batch. */
     private void fitWithoutSpares(HardState state, long entryBytes) throws IOException {
         while (true) {
             try {

@@ -184,7 +184,7 @@ final class Segments {
         return isNew;
     }
 
-    /** Whether the log still has a hidden segment. The one after it may begin with some of the same entries. */
+    /** Whether the log still has a segment that is hidden because of corruption. The next segment may overlap it. */
     synchronized boolean hasLost() {
         return !segments.isEmpty() && base().index() < lost && segments.get(0).lastIndex() <= lost;
     }

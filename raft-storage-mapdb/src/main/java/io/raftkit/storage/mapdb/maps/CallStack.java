@@ -6,11 +6,11 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 
-/** Tells which method of MapDB has called a serializer or the store. Its maps are final, so only the stack shows it. */
+/** Finds which MapDB method called a serializer or the store. MapDB's maps are final and cannot be overridden. */
 final class CallStack {
     private CallStack() {}
 
-    /** The frames of MapDB below the classes that are {@code passed}, innermost first, and the one that called them. */
+    /** The calling MapDB frames, innermost first, plus their caller. Skips frames of the classes in {@code passed}. */
     static List<StackFrame> below(Set<String> passed) {
         return StackWalker.getInstance().walk(stack -> {
             List<StackFrame> frames = new ArrayList<>();

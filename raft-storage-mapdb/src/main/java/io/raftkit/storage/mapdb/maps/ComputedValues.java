@@ -8,15 +8,15 @@ import org.mapdb.DataOutput2;
 import org.mapdb.Serializer;
 
 /**
- * Serializes the values of a map unchanged, and lets {@code merge}, {@code compute}, {@code computeIfPresent} and
- * {@code replaceAll} call their function once. Lets {@code pollFirstEntry} and {@code pollLastEntry} return, which
- * loop in the same way.
+ * A value serializer that prevents endless retry loops in {@code merge}, {@code compute}, {@code computeIfPresent},
+ * {@code replaceAll}, {@code pollFirstEntry} and {@code pollLastEntry}. It does not change the serialized bytes.
  *
  * <p>MapDB's maps are final, and inherit these methods from {@link ConcurrentMap}. They read a value, call the
- * function, read the value again, and start over unless both copies are equal. The copies never are if the value has no
- * {@code equals}, or if the function changes it in place. Only one thread changes a state, so this comparison may
- * always succeed. All others, such as that of {@code replace(key, expected, value)}, must keep their result, because
- * commands in existing logs depend on it. Only the stack tells them apart; it is read only if the values differ.
+ * function, read the value again, and start over unless both copies are equal. The copies are never equal if the value
+ * has no {@code equals}, or if the function changes it in place. Only one thread changes a state, so this comparison
+ * can safely report equality. All other comparisons, such as that of {@code replace(key, expected, value)}, must keep
+ * their result, because commands in existing logs depend on it. Only the stack tells them apart; it is read only if the
+ * values differ.
  */
 class ComputedValues<V> implements Serializer<V> {
     private static final Set<String> OWN = Set.of(ComputedValues.class.getName());

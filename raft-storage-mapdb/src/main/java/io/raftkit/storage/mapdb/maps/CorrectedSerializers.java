@@ -12,7 +12,7 @@ import org.mapdb.serializer.SerializerStringAscii;
 import org.mapdb.serializer.SerializerStringDelta2;
 
 /**
- * The serializers that a map uses in place of those that it was given. They read all bytes that MapDB's have written.
+ * Replacements that work around bugs in MapDB's serializers. They can read all data that the originals wrote.
  *
  * <p>A correction changes only calls that never returned, or that damaged the map. Other results stay even if they are
  * wrong: commands in existing logs depend on them, and members of earlier releases apply the same commands.
@@ -84,7 +84,7 @@ final class CorrectedSerializers {
                 : serializer;
     }
 
-    /** Orders NaN last. MapDB finds it both below and above each number. Both zeros stay equal. */
+    /** Orders NaN last; MapDB treats NaN as both less and greater than any number. 0.0 and -0.0 stay equal. */
     private static int compareNumbers(double first, double second) {
         return first == second ? 0 : Double.compare(first, second);
     }

@@ -6,8 +6,8 @@ import org.mapdb.DataInput2;
 import org.mapdb.serializer.SerializerStringDelta2;
 
 /**
- * {@code Serializer.STRING_DELTA2} without its loss of keys. If a node with a letter outside ASCII is split, and one
- * half has no such letter, MapDB writes that half with the high bit set in each byte, and reads other keys.
+ * Fixes a bug in {@code Serializer.STRING_DELTA2} that loses keys. If a tree node with a non-ASCII character is split,
+ * and one half is pure ASCII, MapDB writes that half with the high bit set in each byte, which corrupts its keys.
  */
 final class DeltaStrings extends SerializerStringDelta2 {
     private static final int ASCII = 0x7F;
@@ -17,7 +17,7 @@ final class DeltaStrings extends SerializerStringDelta2 {
         return valueArrayFromArray(Arrays.copyOfRange(valueArrayToArray(keys), from, to));
     }
 
-    /** Mends such a half of an earlier release, unless that release has changed it afterwards. */
+    /** Repairs a node that an earlier release corrupted in a split, unless that release changed the node afterwards. */
     @Override
     public StringArrayKeys valueArrayDeserialize(DataInput2 input, int size) throws IOException {
         StringArrayKeys keys = super.valueArrayDeserialize(input, size);
@@ -29,16 +29,16 @@ final class DeltaStrings extends SerializerStringDelta2 {
             return keys;
         }
         return valueArrayFromArray(
-                Arrays.stream(stored).map(key -> mended((String) key)).toArray());
+                Arrays.stream(stored).map(key -> repaired((String) key)).toArray());
     }
 
     private static boolean isGarbled(String key) {
         return key.isEmpty() || key.charAt(0) > ASCII;
     }
 
-    private static String mended(String key) {
-        StringBuilder mended = new StringBuilder();
-        key.chars().forEach(letter -> mended.append((char) (letter & ASCII)));
-        return mended.toString();
+    private static String repaired(String key) {
+        StringBuilder repaired = new StringBuilder();
+        key.chars().forEach(letter -> repaired.append((char) (letter & ASCII)));
+        return repaired.toString();
     }
 }

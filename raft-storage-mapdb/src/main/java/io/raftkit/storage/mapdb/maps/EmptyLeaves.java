@@ -20,7 +20,7 @@ import org.mapdb.BTreeMapJava.Node;
  * next one, from the far end of the gap. All other readers get the stored leaf.
  */
 final class EmptyLeaves {
-    /** Reading so many leaves costs about as much as a look at the stack. */
+    /** Reading this many leaves costs about as much as inspecting the call stack. */
     private static final int READS_BEFORE_SKIP = 4;
 
     private static final int MAX_GAPS = 1 << 14;
@@ -28,7 +28,7 @@ final class EmptyLeaves {
     private static final Set<String> STORE =
             Set.of(EmptyLeaves.class.getName(), StateStore.class.getName(), NodeCache.class.getName());
 
-    /** These only follow the link of an empty leaf. */
+    /** The MapDB methods that, at an empty leaf, only follow the link to the next leaf. */
     private static final Set<String> ASCENDING = Set.of(
             "firstEntry",
             "firstKey2",
@@ -40,7 +40,7 @@ final class EmptyLeaves {
             "forEachKey",
             "forEachValue");
 
-    /** These descend, and end at the first entry. */
+    /** The MapDB methods that search in descending order and stop at the first entry they find. */
     private static final Set<String> DESCENDING =
             Set.of("lastEntry", "lastKey2", "findLower", "findLowerKey", "isEmpty");
 
@@ -64,7 +64,7 @@ final class EmptyLeaves {
         this.gaps = new TreeMap<>(Comparator.nullsFirst(order));
     }
 
-    /** Notes a leaf that is about to be stored. */
+    /** Updates the gaps for a leaf that is about to be stored. */
     synchronized void written(TreeNode leaf) {
         boolean isEmpty = tree.size(leaf) == 0;
         if (!isEmpty && !hasGaps) {
@@ -114,7 +114,7 @@ final class EmptyLeaves {
         return lowerBound == null || upperBound == null ? -1 : order.compare(lowerBound, upperBound);
     }
 
-    /** The leaves were merged. */
+    /** Forgets all gaps, after the empty leaves have been merged. */
     synchronized void clear() {
         gaps.clear();
         hasGaps = false;
@@ -125,7 +125,7 @@ final class EmptyLeaves {
         return before != null && compare(tree.upperBound(leaf), before.getValue().upTo) <= 0 ? before.getValue() : null;
     }
 
-    /** The node to give to the caller of the store, which has asked for {@code stored}. */
+    /** Returns {@code stored}, or a substitute leaf that lets the calling search skip a series of empty leaves. */
     Node inPlaceOf(Node stored) {
         if (!hasGaps) {
             return stored;

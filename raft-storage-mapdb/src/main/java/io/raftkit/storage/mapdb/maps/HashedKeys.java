@@ -11,18 +11,18 @@ import org.mapdb.Serializer;
 /**
  * Serializes the keys of a hash map unchanged, and hashes them alike in every process.
  *
- * <p>MapDB places a key by its {@code hashCode()}. If that differs between processes, the key is placed by its bytes
- * instead. Other keys stay where earlier releases put them: snapshots consist of pages, so members of both releases
- * must find the keys in each other's maps, and they iterate in the same order.
+ * <p>MapDB places a key by its {@code hashCode()}. If that differs between processes, the key's serialized bytes are
+ * hashed instead. Other keys stay where earlier releases put them: snapshots consist of pages, so members of both
+ * releases must find the keys in each other's maps, and they iterate in the same order.
  */
 public final class HashedKeys<K> implements Serializer<K> {
     /** The multiplier of Fibonacci hashing: MapDB uses the high bits of a hash first. */
     private static final int GOLDEN_RATIO = 0x9e37_79b9;
 
-    /** The keys that are placed by their bytes. The names are stored. */
+    /** Which keys are hashed by their serialized bytes. The constant names are stored. */
     enum ByBytes {
         NONE,
-        /** Those in which {@link IdentityHashes} occur. */
+        /** Keys that contain an object with an identity hash code. See {@link IdentityHashes}. */
         UNSTABLE,
         ALL
     }
@@ -48,7 +48,7 @@ public final class HashedKeys<K> implements Serializer<K> {
         byBytes = which;
     }
 
-    /** Looks at a decoded copy, so that the answer depends on the bytes alone, not on fields that cache something. */
+    /** Whether a key's hash may differ between processes. Examines a decoded copy, so cache fields have no effect. */
     boolean isUnstable(K key) {
         if (hasOwnHash) {
             return false;

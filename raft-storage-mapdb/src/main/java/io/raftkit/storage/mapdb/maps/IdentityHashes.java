@@ -72,7 +72,7 @@ final class IdentityHashes {
 
     private static Shape shapeOf(Class<?> type) {
         if (type.isArray()) {
-            return new Shape(false, List.of()); // its owner hashes the elements, unless that is a plain record
+            return new Shape(false, List.of()); // assume that the owner hashes the elements; records: see below
         }
         Method hashCode = method(type, "hashCode");
         Class<?> owner = hashCode.getDeclaringClass();

@@ -138,8 +138,8 @@ final class Internals {
     }
 
     /**
-     * Only for collections that the application opens through the {@link DB}. MapDB's makers are final, and pass the
-     * application's serializers straight to the constructor.
+     * Overwrites a final field. Needed only for collections that the application opens through the {@link DB}. MapDB's
+     * makers are final, and pass the application's serializers straight to the constructor.
      */
     static void setFinal(Object owner, String name, Object value) {
         try {

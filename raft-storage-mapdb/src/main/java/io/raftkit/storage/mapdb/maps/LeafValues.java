@@ -10,19 +10,19 @@ import org.mapdb.DataOutput2;
 import org.mapdb.serializer.GroupSerializer;
 
 /**
- * The values in a leaf of a sorted map. Large ones may be in records of their own, which are read only if the value is
- * needed. A leaf without those has the same bytes as in MapDB. Any other begins with {@link #MARK}, and has an id for
- * each value, 0 for those inside, before the latter.
+ * Serializes the values in a leaf of a sorted map. A large value may be stored outside the leaf, in a separate record
+ * that is read on demand. A leaf without such values has MapDB's own format. Any other leaf starts with {@link #MARK},
+ * and stores a record id for each value (0 for an inline value), followed by the inline values.
  *
- * <p>The wrapped array also avoids a crash of the JVM (JDK 21.0.10 and 25.0.3, not 17). MapDB keeps strings in a {@code
- * char[][]}, bytes in a {@code byte[][]} and the children of inner nodes in a {@code long[]}, all in one field. The C2
- * compiler fails on the cast to {@code long[]} once it has seen both other types there.
+ * <p>The wrapped array also avoids a crash of the JVM (JDK 21.0.10 and 25.0.3, not 17). MapDB keeps strings in a
+ * {@code char[][]}, bytes in a {@code byte[][]} and the children of inner nodes in a {@code long[]}, all in one field.
+ * The C2 compiler fails on the cast to {@code long[]} once it has seen both other types there.
  */
 final class LeafValues<V> extends ComputedValues<V> implements GroupSerializer<V> {
     /** MapDB reads this as a leading zero of the packed number that begins a node, and never writes it. */
     static final byte MARK = 0;
 
-    /** Larger values leave a leaf that is too large. */
+    /** When a leaf is too large, values above this size are moved to separate records. */
     static final int MAX_INSIDE_BYTES = 256;
 
     /** @param outside for each value its record, or 0 if it is inside; null if all are */
@@ -66,7 +66,7 @@ final class LeafValues<V> extends ComputedValues<V> implements GroupSerializer<V
         return values.outside == null ? new long[groups.valueArraySize(values.inside)] : values.outside;
     }
 
-    /** Stores the large values in records of their own. Each is a group of one: some serializers know only groups. */
+    /** Moves large values to separate records, each as a one-element array: some serializers support only arrays. */
     Object moveOutside(Object leaf) throws IOException {
         Values values = (Values) leaf;
         long[] ids = ids(values).clone();

@@ -7,9 +7,10 @@ import org.mapdb.DataOutput2;
 import org.mapdb.serializer.SerializerStringAscii;
 
 /**
- * {@code Serializer.STRING_ASCII} for sorted keys. MapDB stores only the low byte of each letter, which puts a key with
- * a wider one out of order, and hides its neighbours too. Here, such a key has a {@link #MARK} before its length, and
- * each letter from {@link #ESCAPE} on takes three bytes. Earlier releases read those as three letters.
+ * Fixes {@code Serializer.STRING_ASCII} for sorted keys. MapDB stores only the low byte of each character, so a key
+ * with a wider character is out of order, which also hides its neighbours. This class writes a {@link #MARK} before
+ * such a key, and three bytes for each character from {@link #ESCAPE} on. Earlier releases read those bytes as three
+ * characters.
  */
 final class NarrowStrings extends SerializerStringAscii {
     /** MapDB reads this as a leading zero of the packed length, and never writes it. */

@@ -66,12 +66,12 @@ final class NodeCache implements StoreBinary {
         return record;
     }
 
-    /** The serializer that was passed to {@link #get}, for the one that this cache passes on. */
+    /** Unwraps the serializer that {@link #get} passes to the underlying store. */
     static <R> Serializer<R> original(Serializer<R> serializer) {
         return serializer instanceof RecordReader<R> reader ? reader.serializer : serializer;
     }
 
-    /** Decodes a record, and reads the kind of a node from its bytes: the node object does not tell it. */
+    /** Decodes a record, and detects inner nodes from the bytes, because MapDB's node class hides its flags. */
     private static final class RecordReader<R> implements Serializer<R> {
         private final Serializer<R> serializer;
         private boolean isSmallInnerNode;

@@ -42,7 +42,7 @@ final class SortedTree {
     private final EmptyLeaves emptyLeaves;
     private final Set<Long> sparseLeaves = new LinkedHashSet<>();
 
-    /** Has the sparse leaves that exceed {@link #MAX_NOTED_LEAVES}; null if there are none. */
+    /** The key range that covers the sparse leaves beyond {@link #MAX_NOTED_LEAVES}; null if there are none. */
     private @Nullable Range unnoted;
 
     private record Range(Object first, Object last) {}
@@ -179,7 +179,7 @@ final class SortedTree {
         return id;
     }
 
-    /** Null stands for the end of the map. From any thread: it follows the link of a node that was just split. */
+    /** The leaf for a key, or the last leaf for null. Safe on any thread: it follows the links of split nodes. */
     TreeNode leafWith(@Nullable Object key) {
         TreeNode node = read(root());
         while (true) {
@@ -209,7 +209,7 @@ final class SortedTree {
         emptyLeaves.clear();
     }
 
-    /** Includes the leaf after the range: the only key of an empty last leaf is the bound of the one before. */
+    /** Merges sparse leaves in a range, plus the next leaf: an empty last leaf has only its predecessor's bound. */
     private void mergeIn(Range range) {
         for (TreeNode leaf = leafWith(range.first); leaf != null; ) {
             mergeIfSparse(leaf);
@@ -226,7 +226,7 @@ final class SortedTree {
         sweptKey = null;
     }
 
-    /** Searches further leaves for sparse ones, until the store has read so many bytes. True if none is left. */
+    /** Continues merging sparse leaves until the store has read {@code untilBytesRead}. Returns true when done. */
     boolean sweep(long untilBytesRead) {
         while (isSweeping && store.bytesRead() < untilBytesRead) {
             long next = sweptKey == null ? firstLeaf() : leafWith(sweptKey).link();

@@ -24,20 +24,21 @@ import org.slf4j.LoggerFactory;
 /**
  * Opens the maps of one {@link DB}, with {@link HashedKeys} and {@link CorrectedSerializers} where they need them.
  *
- * <p>Each commit stores how the keys of each hash map are placed, after a checksum of its position. Earlier releases
- * ignore that record, so it no longer matches once they have committed, and the maps are examined again.
+ * <p>Each commit stores how the keys of each hash map are hashed (the map's placement), with a checksum of the commit's
+ * position. Earlier releases do not update that record, so the checksum no longer matches once they have committed, and
+ * the maps are examined again.
  */
 public final class StateMaps {
     private static final Logger LOG = LoggerFactory.getLogger(StateMaps.class);
     private static final String PLACEMENTS = "raftkit.placements";
 
-    /** The keys that are looked up when a map is opened whose placement is known. */
+    /** The number of keys to spot-check when opening a map whose placement is recorded. */
     private static final int SAMPLE = 64;
 
     private static final List<Serializer<?>> OF_BYTES =
             List.of(Serializer.BYTE_ARRAY, Serializer.BYTE_ARRAY_DELTA, Serializer.BYTE_ARRAY_DELTA2);
 
-    /** These fail on an empty leaf. */
+    /** Serializers that fail on an empty leaf, and so cannot be used for values. */
     private static final List<Serializer<?>> ONLY_FOR_KEYS = List.of(
             Serializer.STRING_DELTA,
             Serializer.STRING_DELTA2,
@@ -152,7 +153,7 @@ public final class StateMaps {
         return db.hashMap(name, keys, usedValues).createOrOpen();
     }
 
-    /** MapDB notes its own serializers in its catalog, and prefers them to those that are passed later. */
+    /** Removes a serializer from MapDB's catalog. MapDB would otherwise prefer it to the corrected serializer. */
     private void forgetSerializer(String entry) {
         SortedMap<String, String> catalog = db.nameCatalogLoad();
         if (catalog.remove(entry) != null) {
@@ -160,7 +161,7 @@ public final class StateMaps {
         }
     }
 
-    /** Decides how the keys of a map are placed, and moves them if they are not found where they are. */
+    /** Chooses how a map's keys are hashed, and rehashes the map if a lookup misses one of its stored keys. */
     private <K, V> void place(String name, HTreeMap<K, V> map, HashedKeys<K> keys, boolean isNew) {
         ByBytes known = placements.get(name);
         keys.place(known == null ? ByBytes.NONE : known);
@@ -175,8 +176,8 @@ public final class StateMaps {
             hasUnstable = hasUnstable || keys.isUnstable(key);
         }
         // Keys that look unstable but were all found may have a hashCode() that uses the names of their enums. Such a
-        // map works on earlier releases, so it stays as it is, and is examined each time. So is an empty one of
-        // those releases, which may get such keys.
+        // map works on earlier releases, so it stays as it is, and is examined each time. The same goes for an empty
+        // map that an earlier release created, because it may get such keys later.
         if (known == null && !hasUnstable && (isNew || !map.isEmpty())) {
             keys.place(ByBytes.UNSTABLE);
             placements.put(name, ByBytes.UNSTABLE);
@@ -195,8 +196,8 @@ public final class StateMaps {
         }
         placements.put(name, ByBytes.ALL);
         LOG.warn(
-                "the keys of the hash map {} have another hashCode() than in the process that stored them. Its {}"
-                        + " entries are now placed by their bytes; {} duplicates were dropped. If commands have missed"
+                "the keys of the hash map {} have a different hashCode() than in the process that stored them. Its {}"
+                        + " entries are now hashed by their bytes; {} duplicates were dropped. If commands have missed"
                         + " keys before, this server differs from the others: give it empty directories",
                 name,
                 entries.size() - duplicates,

@@ -38,7 +38,7 @@ import org.mapdb.serializer.GroupSerializer;
  * merged. Such records are deleted only by a commit, and the latest of them stay on the heap after that.
  */
 public final class StateStore implements StoreBinary {
-    /** The number of values outside their leaves, in a record that MapDB reserves and does not use. */
+    /** The id of the record that counts values stored outside leaves. MapDB reserves this id but never uses it. */
     private static final long OUTSIDE_COUNT = CC.RECID_MAX_RESERVED;
 
     /** The heap that an entry of {@link #retired} takes besides the record. */
@@ -60,14 +60,14 @@ public final class StateStore implements StoreBinary {
     private long retiredBytes;
     private long bytesRead;
 
-    /** MapDB holds them weakly, and would open a second map on the same tree. */
+    /** Strong references to open collections. MapDB's are weak, so it could open a second map on the same tree. */
     private final List<Object> collections = new ArrayList<>();
 
     // Used by the thread that changes the store.
     private LongStream.Builder released = LongStream.builder();
     private long addedOutside;
 
-    /** The values that the leaf which is about to be written no longer has. They stay if its serializer throws. */
+    /** Ids of outside values removed from the leaf being written. Released only if the leaf serializes successfully. */
     private final List<Long> dropped = new ArrayList<>();
 
     private boolean isUnpacking;
@@ -147,7 +147,7 @@ public final class StateStore implements StoreBinary {
     }
 
     /**
-     * Frees what the changes since the last commit have made useless. Only for {@link PackedRecords}.
+     * Merges sparse leaves and deletes unreferenced records before a commit. Only for {@link PackedRecords}.
      *
      * @param migratedBytes how much of a migration to do. It begins with the empty leaves that MapDB has left
      */
@@ -200,7 +200,7 @@ public final class StateStore implements StoreBinary {
         return id;
     }
 
-    /** Has the next commit delete a value, once its leaf was written without it. */
+    /** Schedules an outside value for deletion at the next commit, provided that its leaf is written successfully. */
     void releaseOutside(long id) {
         requireWritable();
         dropped.add(id);
@@ -273,13 +273,13 @@ public final class StateStore implements StoreBinary {
         return treesBySerializer.get(serializer);
     }
 
-    /** False for a map that the application has constructed on this store itself, once that is in use. */
+    /** Whether MapDB is opening a map. Being unregistered is no proof: the application may construct maps directly. */
     private static boolean isOpening() {
         return CallStack.below(Set.of(StateStore.class.getName(), NodeCache.class.getName())).stream()
                 .anyMatch(frame -> CallStack.isOfMapDb(frame, Set.of("loadLeftEdges")));
     }
 
-    /** A map reads the left edge of its tree while it is being opened, perhaps before it has its corrections. */
+    /** Decodes a node with the corrected serializers. MapDB reads a tree's left edge before they can be installed. */
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // R is Node
     private <R> R whileOpening(NodeSerializer nodes, DataInput2 input) throws IOException {
         GroupSerializer<Object> keys = CorrectedSerializers.ofSortedElements(Internals.keys(nodes));

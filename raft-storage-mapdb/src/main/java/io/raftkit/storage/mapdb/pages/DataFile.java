@@ -16,7 +16,7 @@ import java.nio.file.StandardOpenOption;
  * all threads. Reads have a channel of their own, which is opened again.
  */
 final class DataFile implements Closeable {
-    /** A sync of the log, or a read of a page, waits for all that the disk was given before. */
+    /** Limits unsynced data, because a log sync or a page read has to wait for earlier writes to the same disk. */
     static final int MOST_UNSYNCED_BYTES = 1 << 20;
 
     final Path path;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class FrozenPages implements PageSource, Closeable {
     private static final int CACHED_PAGES = 1024;
 
-    /** Of all temporary files. */
+    /** The suffix of all temporary files. */
     static final String SUFFIX = ".frozen";
 
     private static final int PAGES_PER_CHUNK = 1024;
@@ -71,7 +71,7 @@ public final class FrozenPages implements PageSource, Closeable {
         this.chunks = new Chunk[(int) (end / PAGES_PER_CHUNK) + 1];
     }
 
-    /** Deletes what a crash has left. */
+    /** Deletes the temporary files that a crash has left. */
     static void deleteRemains(Path directory) throws IOException {
         try (DirectoryStream<Path> remains = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
             for (Path each : remains) {
@@ -108,7 +108,7 @@ public final class FrozenPages implements PageSource, Closeable {
         return (int) (number % PAGES_PER_CHUNK);
     }
 
-    /** Gives up the pages before this one, which then need no copy when they are replaced. */
+    /** Releases the pages before {@code number}, so that later commits need not copy them. */
     public synchronized void releaseBefore(long number) {
         if (number < start) {
             throw new IllegalStateException("a captured state can be written only once");
@@ -198,7 +198,7 @@ public final class FrozenPages implements PageSource, Closeable {
         return ++copiedPages;
     }
 
-    /** These pages are in the file now. */
+    /** Called when a commit has written {@code pages} to the file, so their in-memory versions can be dropped. */
     @SuppressWarnings("ReferenceEquality") // the same collection, not an equal one
     synchronized void isWritten(Collection<Page> pages) {
         if (pages == unwritten) {
@@ -216,7 +216,7 @@ public final class FrozenPages implements PageSource, Closeable {
     @Override
     public void close() {
         DataFile temporary;
-        synchronized (this) { // not while deleting, which takes seconds for gigabytes: commits would wait
+        synchronized (this) { // delete outside the lock: deleting gigabytes would block commits for seconds
             fail("it is closed");
             onClose.accept(this);
             temporary = copied;

@@ -108,7 +108,7 @@ record Journal(int blocksBefore, int blocksAfter, Collection<Page> pages) {
         return length;
     }
 
-    /** Shortens a cleared journal that is much longer than commits of so many pages need. */
+    /** Shortens a cleared journal that is much longer than commits of this many pages need. */
     static void shorten(DataFile file, long pages) throws IOException {
         long length = 2 * pages * ENTRY_BYTES;
         if (file.size() > length + DataFile.MOST_UNSYNCED_BYTES) {
@@ -116,7 +116,7 @@ record Journal(int blocksBefore, int blocksAfter, Collection<Page> pages) {
         }
     }
 
-    /** Notes that the pages have replaced the old ones. If a crash undoes this, they do so again. */
+    /** Marks the journal as applied. No sync is needed: replaying the journal after a crash is harmless. */
     static void clear(DataFile file) throws IOException {
         file.write(0, ByteBuffer.allocate(Integer.BYTES));
     }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class Page {
     final long number;
 
-    /** Its place among the pages that may be dropped; -1 if it must stay on the heap. */
+    /** The index in the cache's list of evictable pages; -1 if the page is pinned. */
     int slot = -1;
 
     /** The commit that will contain its last change. */

@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pages on the heap: all that have changed, and a limited number of others. A hand goes round among the latter, and
- * drops a page that was not used since its last round.
+ * Caches pages on the heap: all dirty pages, and a limited number of clean pages. Clean pages are evicted with the
+ * clock (second chance) algorithm.
  */
 final class PageCache {
     private static final int PAGES_PER_CHUNK = 1024;
@@ -18,7 +18,7 @@ final class PageCache {
     /** All pages, by their number. */
     private @Nullable Page[][] chunks = {};
 
-    /** Those that may be dropped. */
+    /** The clean pages, which may be evicted. */
     private final List<Page> droppable = new ArrayList<>();
 
     private int hand;
@@ -47,7 +47,7 @@ final class PageCache {
         return chunks[(int) (page.number / PAGES_PER_CHUNK)][(int) (page.number % PAGES_PER_CHUNK)] == page;
     }
 
-    /** Adds a page, or replaces the one with the same number, and keeps it. */
+    /** Adds a page, or replaces the one with the same number, and pins it. */
     void put(Page page) {
         int chunk = (int) (page.number / PAGES_PER_CHUNK);
         if (chunk >= chunks.length) {
@@ -59,12 +59,12 @@ final class PageCache {
         chunks[chunk][(int) (page.number % PAGES_PER_CHUNK)] = page;
     }
 
-    /** Drops a page that was kept. */
+    /** Removes a pinned page. */
     void drop(Page page) {
         chunks[(int) (page.number / PAGES_PER_CHUNK)][(int) (page.number % PAGES_PER_CHUNK)] = null;
     }
 
-    /** Allows to drop a page, and drops others if they are too many. */
+    /** Makes a page evictable, and evicts other pages if the cache is full. */
     void mayDrop(Page page) {
         while (droppable.size() >= limit) {
             hand = hand + 1 < droppable.size() ? hand + 1 : 0;
@@ -80,7 +80,7 @@ final class PageCache {
         droppable.add(page);
     }
 
-    /** Does not drop this page until {@link #mayDrop}. */
+    /** Pins a page until {@link #mayDrop}. */
     void keep(Page page) {
         Page last = droppable.remove(droppable.size() - 1);
         if (last != page) {

@@ -153,7 +153,7 @@ final class PageFile implements Closeable {
         }
     }
 
-    /** Throws if a block of the checksums is damaged. Not during a commit. */
+    /** Throws if a block of the checksums is damaged. Must not be called during a commit. */
     void verifyBlock(int index) throws IOException {
         if (!isIntact(index, block(index))) {
             throw damaged(checksums, index, "block " + index + " of the checksums");
@@ -200,7 +200,7 @@ final class PageFile implements Closeable {
         try {
             return read(number);
         } catch (StorageException e) {
-            damage = reports.isWatched() ? null : e; // a node that knows of it mends it, and serves until then
+            damage = reports.isWatched() ? null : e; // a monitoring node repairs the state and keeps serving
             throw e;
         }
     }
@@ -227,8 +227,8 @@ final class PageFile implements Closeable {
     }
 
     /**
-     * Writes the pages that were never written, which stay zero until {@link #write}. After that, nothing needs more
-     * space on most disks.
+     * Allocates disk space for a commit by writing its new pages. They still read as zero until {@link #write} sets
+     * their checksums. On most file systems, the rest of the commit then needs no more space.
      */
     void reserve(Collection<Page> changed) throws IOException {
         for (Page page : changed) {
@@ -242,7 +242,7 @@ final class PageFile implements Closeable {
         }
     }
 
-    /** How many blocks of checksums the last sync has written, and how many the next one will have written. */
+    /** The number of checksum blocks that the last sync has written. */
     int blocksOnDisk() {
         return blocksOnDisk;
     }

@@ -9,6 +9,6 @@ public interface PageSource {
      */
     byte[] read(long number);
 
-    /** The content of a page, which the caller changes at once: before it calls this again. */
+    /** Returns a page's content for modification. The caller must finish modifying it before the next call. */
     byte[] write(long number);
 }

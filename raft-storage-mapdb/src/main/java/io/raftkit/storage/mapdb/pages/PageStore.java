@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Pages that change together or not at all. Changed pages stay on the heap, or in {@link Spills} if they are too many,
- * until a commit, which
+ * A page store with atomic commits. Changed pages stay on the heap, or in {@link Spills} if they are too many, until a
+ * commit, which
  *
  * <ol>
  *   <li>writes them to the {@link Journal} and syncs it: from now on, the commit survives a crash;
@@ -259,7 +259,7 @@ public final class PageStore implements PageSource, Closeable {
         }
     }
 
-    /** Waits while the disk is slower than the changes. */
+    /** Applies back-pressure: waits for the running commit if too many pages have changed since it started. */
     private void awaitSpace() {
         while (committing != null && changed.size() >= 2L * pagesPerCommit) {
             if (committing.isFirst()) {
@@ -339,7 +339,7 @@ public final class PageStore implements PageSource, Closeable {
         try {
             Journal.shorten(journal, journalPages);
             synchronized (this) {
-                if (end >= file.end() || !views.isEmpty()) { // those may need the pages; a later commit frees them
+                if (end >= file.end() || !views.isEmpty()) { // views may need the pages; a later commit frees them
                     return;
                 }
                 file.forgetFrom(end);
@@ -385,7 +385,7 @@ public final class PageStore implements PageSource, Closeable {
 
     /** Adds the pages of a failed commit to the next one, except those that have changed since. */
     private synchronized void undo(List<Page> pages) {
-        views.forEach(view -> view.fail("a commit has failed")); // some use these pages, which change again
+        views.forEach(view -> view.fail("a commit has failed")); // views may share these now mutable pages
         for (Page page : pages) {
             if (cache.has(page)) {
                 page.commit = nextCommit;
@@ -431,7 +431,7 @@ public final class PageStore implements PageSource, Closeable {
             closeFiles();
             if (isIncomplete && damage.damage().isPresent()) {
                 isIncomplete = false;
-                PreviousPages.recover(directory); // the operator finds the files under their names
+                PreviousPages.recover(directory); // restore the corrupt files' names for the operator
             }
         }
     }

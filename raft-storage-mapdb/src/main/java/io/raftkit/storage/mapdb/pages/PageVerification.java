@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * One pass over the last commit. It takes no lock, so it may see a page that is being replaced: a mismatch counts only if
- * it is still there between two commits.
+ * One pass over the last commit. It takes no lock, so it may see a page that is being replaced: a mismatch counts only
+ * if it is still there between two commits.
  */
 public final class PageVerification implements Verifier.Pass {
     private final PageStore store;
@@ -44,7 +44,7 @@ public final class PageVerification implements Verifier.Pass {
         return read;
     }
 
-    /** False also while a commit runs: the next piece then begins at the same place. */
+    /** Rechecks a mismatch under the lock. Also returns false during a commit, so that the check is retried later. */
     private boolean isIntactAtRest(boolean isPage) throws IOException {
         synchronized (store) {
             if (store.isCommitting() || !store.file().equals(file)) {

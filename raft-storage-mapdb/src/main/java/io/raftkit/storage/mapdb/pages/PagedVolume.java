@@ -120,7 +120,7 @@ public final class PagedVolume extends Volume {
         putData(from, new byte[(int) (to - from)], 0, (int) (to - from));
     }
 
-    /** Does nothing: pages exist. */
+    /** Does nothing: pages need no allocation. */
     @Override
     public void ensureAvailable(long offset) {}
 

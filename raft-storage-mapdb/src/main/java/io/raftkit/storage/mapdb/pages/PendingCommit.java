@@ -7,7 +7,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Is written by the thread that finishes it, or by one that needs space for further changes. */
+/**
+ * A commit that has started. It is written by the caller of {@code finish}, or earlier by a thread that needs space.
+ */
 final class PendingCommit implements Commit {
     private static final Logger LOG = LoggerFactory.getLogger(PendingCommit.class);
 
@@ -37,7 +39,7 @@ final class PendingCommit implements Commit {
         }
     }
 
-    /** Writes it on a thread that does not report the outcome. */
+    /** Writes the commit. An I/O failure is kept for {@link #finish} to report. */
     void writeQuietly() {
         try {
             write();
@@ -60,7 +62,7 @@ final class PendingCommit implements Commit {
         }
     }
 
-    /** Waits until another thread has written it. An interrupt does not end the wait. */
+    /** Waits until another thread has written the commit. An interrupt does not end the wait. */
     void awaitEnd() {
         boolean isInterrupted = false;
         synchronized (store) {

@@ -20,16 +20,16 @@ final class PreviousPages {
     /** Exists while the pages are being replaced by others: after a crash, they are incomplete. */
     private static final String INCOMPLETE = "incomplete";
 
-    /** The journal is kept only with files that cannot be opened, which may need it. */
+    /** The files that may be set aside. The journal is included only for a corrupt state, which may still need it. */
     private static final List<String> ALL =
             Stream.concat(PageFile.NAMES.stream(), Stream.of(Journal.NAME)).toList();
 
     private PreviousPages() {}
 
     /**
-     * Makes room for new files. The present ones must be closed.
+     * Renames the current files, which must be closed, so that new files can be created.
      *
-     * @param areIncomplete whether they are those of an earlier call that was not followed by {@link #complete}
+     * @param areIncomplete whether the current files are from an unfinished replacement; they are then deleted instead
      */
     static void setAside(Path directory, boolean areIncomplete) throws IOException {
         if (!areIncomplete) {
@@ -61,7 +61,7 @@ final class PreviousPages {
         damage.mended();
     }
 
-    /** Recovers, and returns whether it has made room for a stand-in: see {@link StateDamage}. */
+    /** Recovers, and returns whether corrupt files were set aside for an empty placeholder. See {@link StateDamage}. */
     static boolean open(Path directory, StateDamage damage) throws IOException {
         recover(directory);
         boolean standsIn = damage.takeRequestForStandIn();
@@ -81,7 +81,7 @@ final class PreviousPages {
         settle(directory);
     }
 
-    /** Brings back each file that has no successor, and deletes the others. */
+    /** Renames each {@code .previous} file back if no new file has replaced it, and deletes it otherwise. */
     private static void settle(Path directory) throws IOException {
         for (String name : ALL) {
             Path previous = directory.resolve(name + SUFFIX);

@@ -18,7 +18,7 @@ final class Spills {
     private @Nullable DataFile file;
     private long end;
 
-    /** The own file, and those of failed commits whose pages belong to this one now. */
+    /** This commit's file, and the files of failed commits whose pages this commit has taken over. */
     private final List<DataFile> all = new ArrayList<>();
 
     Spills(Path directory, long commit) {
@@ -49,7 +49,7 @@ final class Spills {
                 each.close();
                 Files.deleteIfExists(each.path);
             } catch (IOException e) {
-                LOG.warn("cannot delete {}, which the next start will do: {}", each.path, e.toString());
+                LOG.warn("cannot delete {}; the next start will delete it: {}", each.path, e.toString());
             }
         }
         all.clear();

@@ -1,4 +1,4 @@
-/** Internal: pages on disk that change together or not at all, under MapDB's collections. */
+/** Internal: a page store with atomic commits, on which MapDB's collections are stored. */
 @NullMarked
 package io.raftkit.storage.mapdb.pages;
 

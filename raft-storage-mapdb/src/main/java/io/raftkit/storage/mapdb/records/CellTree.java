@@ -260,7 +260,7 @@ final class CellTree {
         return gapStart < gapEnd;
     }
 
-    /** Moves up to so many of the last pages into the gap. */
+    /** Moves up to this many of the last pages into the gap. */
     void closeGap(long mostPages) {
         for (long moved = 0; moved < mostPages && hasGap(); moved++) {
             release(gapStart++);

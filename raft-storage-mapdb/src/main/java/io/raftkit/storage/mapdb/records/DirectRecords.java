@@ -20,7 +20,7 @@ import org.mapdb.volume.VolumeFactory;
 public final class DirectRecords implements Records {
     private static final int CONCURRENCY_SHIFT = 3;
 
-    /** Takes the array that the store has read the record into. A leaf with large values has megabytes. */
+    /** Returns the store's read buffer without copying it, because a leaf with large values can take megabytes. */
     private static final Serializer<byte[]> UNCOPIED = new SerializerByteArrayNoSize() {
         @Override
         public byte[] deserialize(DataInput2 input, int bytes) throws IOException {

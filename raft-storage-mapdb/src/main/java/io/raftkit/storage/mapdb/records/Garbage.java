@@ -12,7 +12,7 @@ import org.mapdb.CC;
 
 /**
  * The records that nothing refers to, and that later commits will delete. Deleting moves as many pages as it frees, and
- * each goes through the journal: all at once, it would need as much free space as it gives back.
+ * each goes through the journal: deleting everything in one commit would need as much free disk space as it reclaims.
  *
  * <p>The ids are a stack of records, each with the id of the one below and then its own ids. The top is a record that
  * MapDB reserves and does not use. Earlier releases ignore the stack, which stays valid because ids are not used again.
@@ -31,7 +31,7 @@ public final class Garbage {
         return records.get(TOP) == null;
     }
 
-    /** Deletes the given records and then earlier ones, as long as it may, and keeps the rest for later. */
+    /** Deletes the given records, then older garbage, while {@code mayDelete} allows. Saves the rest for later. */
     public void collect(long[] ids, BooleanSupplier mayDelete, LongConsumer delete) {
         long[] next = ids;
         while (true) {

@@ -55,7 +55,7 @@ public final class PackedRecords implements Records {
         this.old = migratedId < lastOldId ? new UnmigratedRecords(pages) : null;
     }
 
-    /** No records, on pages that are not used yet. */
+    /** Creates an empty record store on unused pages. */
     public static PackedRecords create(PageSource pages) {
         return new PackedRecords(pages, new CellTree(pages, 1), 1, 0, 0);
     }
@@ -156,7 +156,7 @@ public final class PackedRecords implements Records {
         return tree.hasGap();
     }
 
-    /** Moves about so many bytes of old records to the tree, or of pages to the gap. */
+    /** Moves about this many bytes of old records to the tree, or of pages to the gap. */
     public void migrate(long bytes) {
         long left = bytes;
         while (old != null && migratedId < lastOldId && left > 0) {

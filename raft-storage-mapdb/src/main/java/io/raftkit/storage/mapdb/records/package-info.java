@@ -1,4 +1,4 @@
-/** Internal: the records of a state on its pages, in the present format and in that of feature level 1. */
+/** Internal: the records of a state on its pages, in the current format and in that of feature level 1. */
 @NullMarked
 package io.raftkit.storage.mapdb.records;
 

@@ -10,8 +10,8 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * The end of a log that is open for writing: whether a batch fits, the change to the next segment, its preparation, and
- * the last mark. Not thread-safe.
+ * The segment that the log appends to. Checks whether a batch fits, prepares and rolls over to the next segment, and
+ * marks the last batch as durable. Not thread-safe.
  */
 public final class ActiveSegment {
     private final StoreDirectory directory;
@@ -72,7 +72,7 @@ public final class ActiveSegment {
         if (!files.canOverwrite(length, hasEntries)) {
             throw new NoSpaceException("its file system needs free space even to overwrite files");
         }
-        return length <= room(hasEntries) && !(hasEntries && file.isDamaged()); // only a sealed one can be compacted
+        return length <= room(hasEntries) && !(hasEntries && file.isDamaged()); // roll over, so it can be compacted
     }
 
     /**
@@ -106,7 +106,7 @@ public final class ActiveSegment {
             throw e;
         }
         file = new SegmentFile(directory.segment(next.number()), next, created.volume());
-        isUnmarked = false; // the seal proves it
+        isUnmarked = false; // the seal proves that the last batch is durable
         return file;
     }
 
@@ -179,7 +179,10 @@ public final class ActiveSegment {
         return isUnmarked;
     }
 
-    /** Like {@link #markLast}, for a log that stays open. Only format 1 takes space for that, and none that is reserved. */
+    /**
+     * Like {@link #markLast}, for a log that stays open. Format 1 has no mark and appends an empty batch instead, but
+     * never in the space that is reserved for votes.
+     */
     public void markIdle(int length, Function<SegmentWriter, ByteBuffer> empty) throws IOException {
         if (!isUnmarked || !files.canOverwrite(length, false)) {
             return;

@@ -56,7 +56,7 @@ public final class DeletionWatch implements RiskSource {
         return risks;
     }
 
-    /** A file must be lost twice in a row, because a compaction on another thread may just have deleted it. */
+    /** Reports a file only if two consecutive checks miss it, because a concurrent compaction may have deleted it. */
     private void check() {
         if (ownership.isClosed()) {
             return;

@@ -8,7 +8,7 @@ import org.mapdb.volume.Volume;
  * A {@link Stamp} before the seal that names a batch which was durable before the mark was written. It lies apart from
  * the newest batches, so that recovery notices if the disk has lost them without a trace.
  *
- * <p>A mark that is missing or torn proves nothing, and is no damage.
+ * <p>A mark that is missing or torn proves nothing, and is not corruption.
  */
 public final class DurableMark {
     private DurableMark() {}

@@ -12,7 +12,7 @@ public record Place(SegmentChecksum segment, long offset) {
         return new Place(segment, offset + bytes);
     }
 
-    /** Begins a checksum with this place. The segment has one checksum object: the one before must be complete. */
+    /** Starts a checksum seeded with this place. The object is shared, so the previous checksum must be finished. */
     public CRC32C checksum() {
         return segment.at(offset);
     }

@@ -16,7 +16,7 @@ import java.util.concurrent.Semaphore;
 public final class ReadAhead implements AutoCloseable {
     private static final int FILES_AHEAD = 2;
     private static final int PIECE_BYTES = 1 << 20;
-    /** Smaller logs are read before the thread has started. */
+    /** Below this log size, recovery would finish before the read-ahead thread has started. */
     private static final long MIN_BYTES = 16 << 20;
 
     private final List<Path> files;

@@ -16,7 +16,8 @@ import org.mapdb.volume.Volume;
  */
 public final class Seal {
     /** Describes a segment without a seal that is followed by another one. */
-    public static final String MISSING = "it is not sealed as it was, though another segment follows";
+    public static final String MISSING =
+            "it is not sealed as it was (its end marker is missing or corrupt), though another segment follows";
 
     private Seal() {}
 

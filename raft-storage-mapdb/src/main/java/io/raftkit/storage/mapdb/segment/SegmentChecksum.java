@@ -33,7 +33,7 @@ public final class SegmentChecksum {
         return salt;
     }
 
-    /** Begins a checksum with the place at {@code offset}. Invalidates the one before. */
+    /** Starts a checksum seeded with the log, segment and {@code offset}. Resets the object returned earlier. */
     public CRC32C at(long offset) {
         place.putLong(OFFSET_AT, offset);
         crc.reset();

@@ -101,7 +101,7 @@ public final class SegmentFile {
         return retired;
     }
 
-    /** Durably makes the retired file a spare, unless it is still read or none is wanted. Returns whether it did. */
+    /** Durably renames the retired file for reuse. Returns false if it still has readers, or no spare is needed. */
     public boolean keepAsSpare(SegmentFiles files) throws IOException {
         return closed.isDone() && files.keepAsSpare(frame.number());
     }

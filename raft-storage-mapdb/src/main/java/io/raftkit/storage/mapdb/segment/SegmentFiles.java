@@ -25,7 +25,7 @@ import org.mapdb.volume.VolumeFactory;
  * <p>The zeros are written, not only allocated: a later sync then has no metadata to write.
  */
 public final class SegmentFiles {
-    /** A write may have to wait for a slice. */
+    /** The next segment is zero-filled in small slices, because a log write may have to wait for one slice. */
     private static final int SMALLEST_SLICE = 1 << 16;
 
     /** Without direct I/O, each slice also takes a sync. */
@@ -35,7 +35,7 @@ public final class SegmentFiles {
     private static final int ZEROS = 1 << 20;
     /**
      * Zeros to write for each byte of log. The next segment is prepared while the second half of the active one is
-     * written, which takes two; the third is a margin.
+     * written, which needs a factor of two; three leaves a margin.
      */
     private static final int ZEROS_PER_BYTE = 3;
 
@@ -146,7 +146,7 @@ public final class SegmentFiles {
         closePrepared();
     }
 
-    /** Gives a spare another header, without mark and seal. A failure counts as in {@link #changeUnfinished}. */
+    /** Writes a new header to a spare, and clears its mark and seal. Fails like {@link #changeUnfinished}. */
     private void overwrite(Path spare, SegmentFrame frame, Bytes content) throws IOException {
         try {
             Volume volume = open(spare, false, frame.size());

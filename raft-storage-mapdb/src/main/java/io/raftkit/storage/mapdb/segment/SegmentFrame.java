@@ -8,7 +8,7 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 
 /**
- * What all segments have around their batches: a header, a {@link DurableMark} and a {@link Seal}.
+ * The structure that every segment has around their batches: a header, a {@link DurableMark} and a {@link Seal}.
  *
  * <p>The header has 256 bytes. All numbers are big-endian, unused bytes are zero:
  *
@@ -83,7 +83,7 @@ public record SegmentFrame(long number, long size, Incarnation incarnation, Segm
     public static SegmentFrame decode(byte[] header) throws CorruptRecordException {
         ByteBuffer source = ByteBuffer.wrap(header);
         if (source.getInt() != MAGIC) {
-            throw new CorruptRecordException("it is no segment");
+            throw new CorruptRecordException("it is not a segment file");
         }
         int format = source.getInt();
         if (source.getInt() != checksum(header)) {

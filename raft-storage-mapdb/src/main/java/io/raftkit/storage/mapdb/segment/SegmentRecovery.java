@@ -131,7 +131,7 @@ public final class SegmentRecovery {
         if (Seal.isBegun(active.volume(), active.frame())) {
             throw new DamagedLogException(
                     directory.segment(active.frame().number() + 1) + " is missing: " + active.path() + " is sealed,"
-                            + " which it is only when the next one is durable",
+                            + " which proves that the next segment existed",
                     List.of());
         }
         checkSeals(end.tail() == SegmentFrame.HEADER_BYTES && torn.bytes() == 0);
@@ -179,7 +179,8 @@ public final class SegmentRecovery {
             return;
         }
         SegmentFile previous = opened.get(opened.size() - 2);
-        // Even a torn seal proves that the name is durable, and forbids a crash to leave the log without it.
+        // Rename only if sealing has not started. Even a torn seal proves that the new segment's name is durable, and a
+        // crash between the two renames would then leave a log that ends with a sealed segment.
         if (!Seal.isBegun(previous.volume(), previous.frame())) {
             active.volume().close(); // Windows may refuse to rename an open file
             directory.publish(active.path(), directory.newSegment());

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds damage in an open log, for which the next start would refuse it. It ends when those segments are compacted. */
+/**
+ * Scans an open log for corruption that would prevent the next startup. The report is cleared when compaction removes
+ * the corrupt segments.
+ */
 public final class SegmentVerifier extends DamageRecord {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentVerifier.class);
 
@@ -37,7 +40,7 @@ public final class SegmentVerifier extends DamageRecord {
         this.batches = batches;
     }
 
-    /** Reports damage in a segment, unless that has left the log. */
+    /** Reports corruption in a segment, unless compaction has already removed the segment. */
     public synchronized void found(SegmentFile file, String description) {
         if (!file.isRetired()) {
             damaged.add(file);
@@ -53,7 +56,7 @@ public final class SegmentVerifier extends DamageRecord {
         }
         try {
             keepAside(List.of(retired.path()));
-        } catch (IOException e) { // a snapshot or the state has its entries, and the log must not stop for a copy
+        } catch (IOException e) { // not fatal: a snapshot or the state on disk covers the entries
             LOG.warn("{} is damaged and compacted, and cannot be set aside: {}", retired.path(), e.getMessage());
         }
         mended();

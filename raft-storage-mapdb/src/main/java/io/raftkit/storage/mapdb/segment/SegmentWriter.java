@@ -28,7 +28,7 @@ public final class SegmentWriter {
     private static final int SMALLEST_BUFFER = 1 << 16;
     private static final int LARGEST_KEPT_BUFFER = 1 << 24;
 
-    /** The {@link DurableMark} costs the write of a block. It is renewed after this time, or this part of a segment. */
+    /** Writing the {@link DurableMark} costs a block, so it is updated only after this time or 1/16 of a segment. */
     private static final long MARK_NANOS = 100_000_000;
 
     private static final int MARKS_PER_SEGMENT = 16;
@@ -89,7 +89,7 @@ public final class SegmentWriter {
         return new Chain(sequence, checksum);
     }
 
-    /** Begins a checksum with the place of the next batch. Invalidates the one before. */
+    /** Starts a checksum seeded with the place of the next batch. Resets the object returned earlier. */
     public CRC32C checksum() {
         return checksums.at(tail);
     }
@@ -102,7 +102,8 @@ public final class SegmentWriter {
     /** Begins a batch of {@code length} bytes. The caller puts content and checksum, and calls {@link #write}. */
     public ByteBuffer begin(int length) {
         if (length > room()) {
-            throw new IllegalStateException("a batch of " + length + " bytes, and room for " + room());
+            throw new IllegalStateException(
+                    "a batch of " + length + " bytes exceeds the segment's remaining " + room());
         }
         return buffer(length)
                 .putInt(MAGIC)

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The files of compacted segments that wait to be reused: only a few, and only while the disk has plenty of space.
  *
- * <p>If segments have to be filled with zeros after others were deleted for lack of a place here, the log alternates
- * between long and short. The pool then grows by one for each of them.
+ * <p>The pool adapts to a log whose length fluctuates. If files were deleted because the pool was full, and the pool
+ * later runs empty, its capacity grows by one for each segment that has to be created from scratch.
  *
  * <p>A spare has a temporary name, which is durable before the file changes. So a crash leaves either the intact
  * segment or a file that recovery deletes.
@@ -34,7 +34,7 @@ final class SpareFiles {
     private long freeSegments;
     private int places = FIRST_PLACES;
 
-    /** The files that were refused for lack of a place, and for which the pool may still grow. */
+    /** The number of files rejected because the pool was full. The capacity may still grow by this much. */
     private int refused;
 
     SpareFiles(StoreDirectory directory, long segmentBytes, LongSupplier nanoTime) {
@@ -60,7 +60,7 @@ final class SpareFiles {
             if (!Files.exists(file)) {
                 throw e; // the sync has failed
             }
-            return false; // even a name can need space
+            return false; // a rename can fail on a full disk
         }
         files.add(directory.spare(number));
         return true;

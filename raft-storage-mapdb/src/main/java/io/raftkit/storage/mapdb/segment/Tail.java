@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import org.mapdb.volume.Volume;
 
 /**
- * What follows the last readable batch of a log: nothing, a torn write, or durable batches that are damaged.
+ * The bytes after the last readable batch of a log: nothing, a torn write, or durable batches that are damaged.
  *
  * <p>A batch is written only after the one before it is durable. So an intact header or stamp of batch n proves that
  * batch n - 1 was durable. Their checksums cover their place, so those of a file's earlier use prove nothing. In a file
@@ -59,7 +59,7 @@ public record Tail(long offset, long end, boolean isFollowed, boolean isMarked, 
         return end - offset;
     }
 
-    /** Overwrites a torn write with zeros, without a sync: the next torn write at this place must not complete it. */
+    /** Zeroes a torn write, without a sync. Otherwise its remains and a later torn write could form a valid batch. */
     public void erase(Volume volume) {
         for (long at = offset; at < end; at += Window.BYTES) {
             volume.putData(at, ByteBuffer.allocate((int) Math.min(Window.BYTES, end - at)));

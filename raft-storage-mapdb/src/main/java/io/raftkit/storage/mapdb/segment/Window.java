@@ -43,7 +43,7 @@ public final class Window {
         return size;
     }
 
-    /** Copies bytes to the start of an array that the caller may change. It is valid as long as bytes that are read. */
+    /** Copies bytes to the start of a mutable array. A {@link #passing} window reuses the array for the next copy. */
     public byte[] copy(Bytes bytes) {
         if (reused == null) {
             return bytes.toByteArray();

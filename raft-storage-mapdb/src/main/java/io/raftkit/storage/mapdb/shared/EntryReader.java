@@ -13,7 +13,7 @@ import java.util.List;
 
 /** One read of a replica's entries, a piece of a segment at a time. */
 final class EntryReader {
-    /** Runs with larger gaps between them are read apart: the gap is mostly of other replicas. */
+    /** Runs that are further apart are read separately, because the gap is mostly other replicas' data. */
     private static final int GAP_BYTES = 256;
 
     private static final int PIECE_BYTES = 1 << 20;
@@ -87,7 +87,7 @@ final class EntryReader {
                     + ". Replace the disk if it has errors. Give the host an empty directory, and re-add its replicas"
                     + " as learners");
         } catch (RuntimeException e) {
-            // After an interrupt, a deleted file cannot be opened again. The next piece is that of the copies.
+            // After an interrupt, a deleted file cannot be opened again. The next read uses the relocated entries.
             if (!piece.file().isRetired()) {
                 throw new StorageException(name(piece) + " cannot be read: " + RootCause.of(e), e);
             }
@@ -103,7 +103,7 @@ final class EntryReader {
 
     private void readRun(Run run, byte[] piece, int from, int salt) throws CorruptRecordException {
         Bytes bytes = Bytes.wrap(piece, 0, from + run.length());
-        // An entry shares the piece, unless it would keep much else on the heap.
+        // Entries share the read buffer, unless that would keep mostly unrelated data in memory.
         boolean isSparse = run.recordBytes() < run.length() / 2;
         int at = from;
         while (next <= Math.min(upTo, run.last()) && !isFull) {
@@ -124,7 +124,7 @@ final class EntryReader {
 
     private void add(LogEntry entry) throws CorruptRecordException {
         if (entry.index() != next) {
-            throw new CorruptRecordException("there is " + entry);
+            throw new CorruptRecordException("there is " + entry + " in its place");
         }
         isFull = !entries.isEmpty() && entry.sizeBytes() > bytesLeft;
         if (!isFull) {

@@ -12,10 +12,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The copying of what is live in one segment, a batch at a time: entries, and the states that have no newer section.
+ * Copies the live data out of one segment, a batch at a time, so that the segment can be deleted. Live data are the
+ * entries still in a replica's log, and each replica's newest state section.
  *
  * <p>A copy changes only the place of its entries, and the originals stay until the segment is deleted. So every
- * replica is whole after each batch, however large it is, and can be written between two of them.
+ * replica is whole after each batch, however large it is, and can be written between two batches.
  */
 final class Evacuation {
     private final Replicas replicas;
@@ -75,7 +76,7 @@ final class Evacuation {
         return batch;
     }
 
-    /** A state that is still in the segment has just been added. */
+    /** Adds the states of compacted replicas. Skips states in this segment, which {@link #copy} has just added. */
     private void addUnsavedStates() {
         for (Replica replica : replicas.unsaved()) {
             if (!replica.hasStateIn(segment) && !add(replica.stateSection())) {

@@ -12,24 +12,25 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Frees the oldest segment, a step at a time, so that all files stay under twice the live bytes plus three segments.
- * Only the oldest is ever freed: a truncation or a removal must outlive the records that it ends.
+ * Only the oldest is ever freed: a truncation or removal record must outlive the entries that it deletes, or recovery
+ * would bring those entries back.
  *
  * <p>Entries may fit so badly into segments that copying gains nothing. After a whole round without success, copying
  * therefore pauses until the log has changed enough.
  */
 final class Reclaimer {
-    /** A write may have to wait for a step. */
+    /** Copying is done in small steps, because a log write may have to wait for one step. */
     private static final long SMALLEST_STEP = 1 << 18;
 
     private static final long LARGEST_STEP = 1 << 24;
 
-    /** Each byte of a write may cause a byte of copies; the second is a margin. */
+    /** Bytes to copy for each byte written. One is needed to keep up; two leaves a margin. */
     private static final int COPIES_PER_BYTE = 2;
 
-    /** A segment of which at most this part is live is freed at once. */
+    /** A segment is freed immediately if at most 1/64 of it is live. */
     private static final int NEGLIGIBLE = 64;
 
-    /** A replica of at least this part of a segment is asked to compact when it is copied. */
+    /** A replica whose log is at least 1/4 of a segment is asked to compact when its entries have to be copied. */
     private static final int LARGE = 4;
 
     private final SharedWriter writer;
@@ -116,7 +117,7 @@ final class Reclaimer {
 
     private void evacuate() throws IOException {
         Evacuation current = evacuation == null ? begin() : evacuation;
-        evacuation = null; // until the sections are written
+        evacuation = null; // stays null if the write fails, so that the evacuation starts over
         long step = Math.min(LARGEST_STEP, Math.max(SMALLEST_STEP, COPIES_PER_BYTE * writtenSinceStep));
         writtenSinceStep = 0;
         List<Section> sections = next(current, Math.min(step, writer.active().room(true)) - SharedBatch.FRAME_BYTES);
@@ -148,7 +149,7 @@ final class Reclaimer {
         return begun;
     }
 
-    /** Entries that cannot be read keep their segment until their node has compacted them. */
+    /** Reads the next sections to copy. If entries are unreadable, asks their node to compact them away. */
     private List<Section> next(Evacuation current, long maxBytes) {
         try {
             return current.next(maxBytes);

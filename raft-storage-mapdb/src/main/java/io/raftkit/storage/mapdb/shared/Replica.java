@@ -12,16 +12,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is durable of one replica. Recovery and the running log build it in the same way, by applying sections.
+ * The durable state of one replica. Recovery and the running log build it in the same way, by applying sections.
  *
- * <p>The log begins anywhere in a replica's history. Each entry's newest record is in the log, and so are all later
- * truncations, because segments are deleted oldest first. So the sections that are left give the same entries as all
- * sections would, and the newest state tells where they begin.
+ * <p>The oldest segment may start at any point in a replica's history. Each entry's newest record is in the log, and so
+ * are all later truncations, because segments are deleted oldest first. So the sections that are left give the same
+ * entries as all sections would, and the newest state tells where they begin.
  *
  * <p>Changes come one at a time. Its monitor guards the state against readers, and is never held during I/O.
  */
 final class Replica {
-    /** Counted as live besides the state's header: a part of the cost of copying the entries. */
+    /** Extra bytes counted as live for each replica, to approximate the overhead of copying its entries. */
     private static final int COPY_OVERHEAD = 64;
 
     private final int number;
@@ -46,7 +46,7 @@ final class Replica {
         return number;
     }
 
-    /** Whether a state was applied, and no removal. */
+    /** Whether a section with this replica's state was applied, and the replica was not removed since. */
     synchronized boolean exists() {
         return stateSegment != 0;
     }
@@ -81,7 +81,7 @@ final class Replica {
         return index.get(index.find(at));
     }
 
-    /** The first entry that the replica should have and has not; 0 if it is complete. */
+    /** The index of the first missing entry; 0 if the replica's log is complete. */
     synchronized long firstMissing() {
         long next = index.firstMissing(state().base().index());
         return next > last.index() ? 0 : next;
@@ -126,7 +126,7 @@ final class Replica {
         stateBytes = bytes;
     }
 
-    /** Drops the entries up to {@code base}. They are back after a crash, until the state is written again. */
+    /** Drops the entries up to {@code base}, in memory only. A crash undoes this until the state is next written. */
     synchronized void compact(LogId base) {
         state = new Section.State(state().group(), state().incarnation(), base);
         index.dropUpTo(base.index());
@@ -157,7 +157,10 @@ final class Replica {
         return read(at - 1, at, 0).get(0);
     }
 
-    /** The summary for a node. Reads the landmarks and the last entry; the entries must not change meanwhile. */
+    /**
+     * Summarizes the log for a starting node. Reads only the entries that may start a term or hold a configuration
+     * (landmarks), and the last entry. The log must not change meanwhile.
+     */
     RecoveredLog summary() {
         RecoveredLog.Scan scan = new RecoveredLog.Scan(state().incarnation(), state().base());
         scan.hardState(hardState());

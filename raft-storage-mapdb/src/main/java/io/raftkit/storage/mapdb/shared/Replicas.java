@@ -29,7 +29,10 @@ final class Replicas {
         return Objects.requireNonNull(byNumber.get(number));
     }
 
-    /** No segment may be deleted while there are any: recovery would miss the entries after their old base. */
+    /**
+     * The replicas whose compaction is not yet on disk. No segment may be deleted while there are any, because recovery
+     * would still expect the compacted entries.
+     */
     Set<Replica> unsaved() {
         return unsaved;
     }

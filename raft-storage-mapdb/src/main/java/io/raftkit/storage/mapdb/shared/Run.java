@@ -7,7 +7,8 @@ package io.raftkit.storage.mapdb.shared;
  * @param first index of the first entry
  * @param count number of entries
  * @param recordBytes their size; an estimate if some of the run's records were dropped
- * @param isLandmark whether the first entry may begin a term or be a configuration. No other entry does or is
+ * @param isLandmark whether the first entry may begin a term or be a configuration. Such an entry always starts a new
+ *     run
  */
 record Run(long first, int count, long segment, int offset, int length, int recordBytes, boolean isLandmark) {
     static final int MAX_BYTES = 4096;

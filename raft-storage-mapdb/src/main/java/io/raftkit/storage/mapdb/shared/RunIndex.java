@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The places of a replica's entries: {@link Run}s by ascending index, in 24 bytes each. There are gaps only while
- * recovery has not met all copies. Keeps the live bytes of the segments up to date. Not thread-safe.
+ * recovery has not yet read all relocated entries. Keeps the live bytes of the segments up to date. Not thread-safe.
  */
 final class RunIndex {
     private static final int FIELDS = 3;
     private static final long[] NONE = {};
 
-    // The second field has segment and offset. The third has these, and the length in its upper half.
+    // Each run is three longs: first index; segment and offset; and length, other bytes, landmark flag and count.
     private static final int OFFSET_BITS = 31;
     private static final int COUNT_MASK = 0xff;
     private static final int LANDMARK = 1 << 8;

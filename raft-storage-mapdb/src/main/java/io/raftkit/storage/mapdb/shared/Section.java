@@ -17,7 +17,7 @@ record Section(
         int replica, Kind kind, Batch change, @Nullable State state) {
     /** The effect of a section. The order is part of the format. */
     enum Kind {
-        /** Changes the replica as a {@link Batch} changes a lone node's log. */
+        /** Changes the replica as a {@link Batch} changes a standalone node's log. */
         WRITE,
         /** Holds entries that the replica has already, and changes only their place. */
         COPY,
@@ -26,7 +26,7 @@ record Section(
     }
 
     /**
-     * With the fields of any {@link Kind#WRITE}, all that is known of a replica besides its entries.
+     * A replica's metadata. Term, vote and last index are not included, because every {@link Kind#WRITE} has them.
      *
      * @param base the entry before the first
      */

@@ -24,7 +24,7 @@ import java.util.Objects;
 
 /**
  * Reads a shared log, oldest segment first, and rebuilds its replicas. {@link SegmentRecovery} and {@link Tail} tell
- * torn writes from damage, as for a lone node's log.
+ * torn writes from damage, as for a standalone node's log.
  */
 final class SharedRecovery {
     private final StoreDirectory directory;
@@ -38,7 +38,7 @@ final class SharedRecovery {
     /** A log that was read, its end, and the bytes after that. */
     record Result(Replicas replicas, SegmentRecovery.End end, Tail torn) {}
 
-    /** Hears what is read. */
+    /** Notified of each batch and segment that is read. */
     interface Observer {
         default void batch(int offset, SharedBatch batch) {}
 
@@ -79,7 +79,7 @@ final class SharedRecovery {
             segments.release();
             throw new DamagedLogException(
                     e.getMessage() + ". This affects all groups of the host. Give it an empty directory"
-                            + " (MapDbOptions.onDamage does) and re-add its replicas as learners. Restore a copy only"
+                            + " (or set onDamage=SET_ASIDE) and re-add its replicas as learners. Restore a copy only"
                             + " if it was made after the host last stopped",
                     List.of());
         } catch (IOException | RuntimeException e) {
@@ -183,7 +183,7 @@ final class SharedRecovery {
         return "batch " + (end.last().sequence() + 1) + " cannot be read, but " + evidence;
     }
 
-    /** All batches are intact, so whatever is missing was in a segment before the oldest. */
+    /** Checks that no replica or entry is missing. All batches are intact, so a gap means a lost older segment. */
     private void checkReplicas() {
         List<Replica> found = replicas.all().stream().filter(Replica::exists).toList();
         if (found.size() != expected || replicas.all().size() != expected) {

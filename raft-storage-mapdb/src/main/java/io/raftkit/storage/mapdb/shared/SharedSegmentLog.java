@@ -100,7 +100,7 @@ public final class SharedSegmentLog implements SharedDisk, RiskSource {
         return Objects.requireNonNull(reclaimer);
     }
 
-    /** A batch that does not fit leaves the rest of a segment unused. */
+    /** Limits a batch to a quarter of a segment, because a batch that does not fit wastes the rest of the segment. */
     @Override
     public long batchBytes() {
         return options.segmentBytes() / 4;

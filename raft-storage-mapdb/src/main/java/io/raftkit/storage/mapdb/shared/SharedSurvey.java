@@ -98,7 +98,7 @@ public final class SharedSurvey implements AutoCloseable {
         found.replicas().all().forEach(replica -> replicas.put(replica.state().group(), replica));
     }
 
-    /** The log as a whole. Its shape is that of an empty log. */
+    /** The report for the log as a whole. Its index range is empty, because each group has its own. */
     public LogReport report() {
         return report(
                 new LogReport.Owner(identity.group(), identity.node(), identity.incarnation()),

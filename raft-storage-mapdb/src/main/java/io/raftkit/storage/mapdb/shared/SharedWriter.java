@@ -91,7 +91,7 @@ final class SharedWriter {
         }
     }
 
-    /** Makes room for a batch with new entries, which must leave room for the copies. */
+    /** Makes room for a batch with new entries, keeping enough space to copy the oldest segment's live data. */
     void fitEntries(long length) throws IOException {
         boolean fits = active.fits(length, true);
         if (fits && !(isLastSegment && segments.hasSealed())) {
@@ -112,7 +112,7 @@ final class SharedWriter {
         fit(length, true);
     }
 
-    /** Begins a new segment if a batch does not fit into the active one. Gives up spares if that finds no space. */
+    /** Starts a new segment if a batch does not fit into the active one. Deletes spare files if the disk is full. */
     void fit(long length, boolean hasEntries) throws IOException {
         while (true) {
             try {
@@ -178,7 +178,7 @@ final class SharedWriter {
         files.deleteSpare();
     }
 
-    /** See {@link ActiveSegment#prepareNext}. The prepared file is the space for copies that no other program takes. */
+    /** See {@link ActiveSegment#prepareNext}. The prepared file also reserves disk space for copying live data. */
     boolean prepareNext() throws IOException {
         checkSound();
         try {
