@@ -26,7 +26,7 @@ final class Changes {
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.nativeOrder());
     private static final int LEAF_ENTRIES = 64;
 
-    /** The place in a leaf, after its pairs, of the {@link #generation} in which it was made. */
+    /** The array index at which a leaf stores the {@link #generation} in which it was created. */
     private static final int GENERATION = 2 * LEAF_ENTRIES;
 
     private static final int HEADER_BYTES = 2 * Integer.BYTES;
@@ -35,7 +35,7 @@ final class Changes {
     /** Small enough that G1 does not treat a chunk as humongous. */
     private static final int CHUNK_BYTES = 128 << 10;
 
-    /** What an entry takes in a leaf that is two thirds full. */
+    /** The heap bytes per entry in a leaf that is two thirds full. */
     private static final int INDEX_BYTES = 24;
 
     private final List<byte[]> chunks = new ArrayList<>(List.of(new byte[FIRST_CHUNK_BYTES]));
@@ -47,7 +47,7 @@ final class Changes {
     private int[] sizes = new int[1];
     private int leafCount = 1;
 
-    /** Of the family with these changes and all earlier ones. */
+    /** Key ranges known to be empty in the family, after these changes and all earlier ones. */
     private final Gaps gaps = new Gaps();
 
     private long puts;
@@ -202,7 +202,7 @@ final class Changes {
         return puts;
     }
 
-    /** Notes a gap, unless a value may have been put into it since the search for it began. */
+    /** Records an empty key range, unless a put since the start of the scan may have filled it. */
     synchronized void foundGap(Span gap, long putsBefore) {
         if (puts == putsBefore) {
             gaps.add(gap);
@@ -265,7 +265,7 @@ final class Changes {
         return Arrays.compareUnsigned(chunk, from, from + (int) INT.get(chunk, (int) address), key, 0, key.length);
     }
 
-    /** A number that is less for a key that is less, or equal if their first eight bytes do not decide. */
+    /** The first eight bytes of a key, as a number that sorts in key order. Equal prefixes need a full comparison. */
     private static long prefixOf(byte[] key) {
         long prefix = 0;
         for (int i = 0; i < Long.BYTES; i++) {
@@ -290,7 +290,7 @@ final class Changes {
         return length < 0 ? null : Bytes.wrap(chunk, offset + HEADER_BYTES + (int) INT.get(chunk, offset), length);
     }
 
-    /** A value that the application keeps must not keep its whole chunk. */
+    /** Copies a value, so that an application that retains it does not keep the whole chunk in memory. */
     private static @Nullable Bytes copyOf(@Nullable Bytes value) {
         return value == null ? null : Bytes.wrap(value.toByteArray());
     }

@@ -17,7 +17,7 @@ public final class ColumnFamily {
 
     /** The state that a family belongs to. */
     interface Source {
-        /** The present content. */
+        /** The current content. */
         View view();
 
         /** Puts a value, or deletes the key if that is null. */

@@ -56,7 +56,7 @@ final class Database implements AutoCloseable {
     private final ByteBuffer valueBuffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
     private boolean isClosed;
 
-    /** Receives the damage while this is the database in use. */
+    /** Where corruption is reported; null unless this is the active database. */
     private volatile @Nullable StateDamage reports;
 
     private enum Access {
@@ -65,7 +65,7 @@ final class Database implements AutoCloseable {
         READ
     }
 
-    /** The content at one time, until it is released. */
+    /** A RocksDB snapshot: a point-in-time view that is valid until it is released. */
     static final class Version {
         private final Snapshot snapshot;
         private final ReadOptions reads;
@@ -150,7 +150,7 @@ final class Database implements AutoCloseable {
         });
     }
 
-    /** Lends the reader a cursor over a span that is not empty. */
+    /** Calls {@code reader} with a cursor over a non-empty span. The cursor is valid only during the call. */
     <T> T scan(String family, Span span, @Nullable Version version, Function<View.Cursor, T> reader) {
         return read(version, () -> {
             ColumnFamilyHandle handle = families.get(family);
@@ -189,14 +189,14 @@ final class Database implements AutoCloseable {
             return new Changes.Change(iterator.key(), Bytes.wrap(iterator.value()));
         }
         try {
-            iterator.status(); // damage must not look like the end
+            iterator.status(); // throws on corruption, which would otherwise look like the end of the range
             return null;
         } catch (RocksDBException e) {
             throw failure("read", e);
         }
     }
 
-    /** Keeps the present content until {@link #release}. */
+    /** Takes a RocksDB snapshot of the current content, which is valid until {@link #release}. */
     Version keep() {
         return read(null, () -> {
             Version version = new Version(Objects.requireNonNull(db.getSnapshot()));
@@ -247,8 +247,8 @@ final class Database implements AutoCloseable {
     }
 
     /**
-     * RocksDB may stay read-only after a flush has found no space, and can create a family without returning its
-     * handle. So nothing is written that would not fit.
+     * Checks the free disk space before a write, because RocksDB handles a full disk badly: it may stay read-only after
+     * a failed flush, or create a column family without returning its handle.
      */
     private void requireRoom(long bytes) throws IOException {
         if (!hasRoom(bytes)) {
@@ -259,7 +259,7 @@ final class Database implements AutoCloseable {
 
     private boolean hasRoom(long bytes) {
         return directory.toFile().getUsableSpace() >= bytes
-                || directory.toFile().getTotalSpace() == 0; // the file system does not tell
+                || directory.toFile().getTotalSpace() == 0; // the file system does not report its size
     }
 
     private void createMissing(Set<String> names) throws IOException {
@@ -279,7 +279,7 @@ final class Database implements AutoCloseable {
         });
     }
 
-    /** For arrays, JNI would allocate and copy twice for each entry. */
+    /** Adds a change through direct buffers if possible. With arrays, JNI allocates and copies twice for each entry. */
     private void add(WriteBatch batch, ColumnFamilyHandle family, Bytes key, @Nullable Bytes value)
             throws RocksDBException {
         if (value == null) {
@@ -332,7 +332,7 @@ final class Database implements AutoCloseable {
     /**
      * Creates a directory with links to the table files, and copies of the few others.
      *
-     * @return the CRC32C of table files by name. One that lasted only for a moment may be missing
+     * @return the CRC32C of table files by name. A very short-lived file may be missing
      */
     Map<String, Integer> checkpoint(Path target) throws IOException {
         Map<String, Integer> checksums = tableChecksums();
@@ -343,7 +343,7 @@ final class Database implements AutoCloseable {
             return true;
         });
         checksums.putAll(tableChecksums());
-        Optional<String> flaw = Manifest.in(target).flaw(); // a snapshot would give the copy a checksum that fits
+        Optional<String> flaw = Manifest.in(target).flaw(); // or a snapshot would checksum corrupt data
         if (flaw.isPresent()) {
             StoreDirectory.discard(target);
             throw damaged(flaw.get());
@@ -351,7 +351,7 @@ final class Database implements AutoCloseable {
         return checksums;
     }
 
-    /** The CRC32C of the present table files, by name. */
+    /** The CRC32C of the current table files, by name. */
     Map<String, Integer> tableChecksums() {
         Map<String, Integer> checksums = new HashMap<>();
         return read(null, () -> {
@@ -376,8 +376,8 @@ final class Database implements AutoCloseable {
     }
 
     /**
-     * A full disk is an {@link IOException}. After any other failure, a later sync would prove nothing, so the
-     * exception is one that stops the node.
+     * Runs a write. A full disk throws {@link IOException}, and can be retried. Any other failure throws an exception
+     * that stops the node, because a later successful sync would not prove that the data is durable.
      */
     private void change(Call<Boolean> call) throws IOException {
         try {
@@ -386,7 +386,7 @@ final class Database implements AutoCloseable {
             Status status = e.getStatus();
             if (status != null && status.getSubCode() == Status.SubCode.NoSpace) {
                 throw new IOException(
-                        "the disk of " + directory + " is full, or was: " + e.getMessage()
+                        "the disk of " + directory + " is full, or was full earlier: " + e.getMessage()
                                 + ". If it has room again and this persists, restart the node",
                         e);
             }
@@ -434,7 +434,7 @@ final class Database implements AutoCloseable {
         return damage == null ? found : damage.found(found);
     }
 
-    /** Ends compactions, and makes a write fail that waits for them. Only closing may follow. */
+    /** Cancels compactions, which also fails any write that is stalled on them. The database must be closed next. */
     void stopWriting() {
         lock.readLock().lock();
         try {

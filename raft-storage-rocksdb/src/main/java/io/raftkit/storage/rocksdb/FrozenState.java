@@ -2,7 +2,7 @@ package io.raftkit.storage.rocksdb;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** The column families of a {@link RocksDbState} at one time. Any thread may read them. */
+/** A read-only, point-in-time view of the column families of a {@link RocksDbState}. Any thread may read it. */
 public final class FrozenState implements AutoCloseable {
     private final View view;
     private final Runnable release;

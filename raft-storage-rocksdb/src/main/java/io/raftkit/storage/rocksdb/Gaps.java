@@ -7,17 +7,17 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stretches of a column family in which all keys are deleted, as ranges have found them. Without this, taking the first
- * entry of a queue or the last of a stack would step over all entries that were taken before. Not thread-safe.
+ * A cache of key ranges (gaps) in which scans found only deleted keys. Without this cache, taking the first entry of a
+ * queue or the last of a stack would step over all entries that were taken before. Not thread-safe.
  */
 final class Gaps {
-    /** Puts split gaps. To limit the heap, all are forgotten at this number; ranges find those that matter again. */
+    /** Puts split gaps. At this number of gaps, the cache is cleared to bound memory; scans then fill it again. */
     private static final int MAX_SPLIT_GAPS = 4096;
 
     /** By their first keys. Gaps are not empty, and neither overlap nor touch. */
     private final NavigableMap<byte[], Span> gaps = new TreeMap<>(Arrays::compareUnsigned);
 
-    /** A span without the gap at which it begins in its direction. */
+    /** If a scan of {@code span} would start inside a gap, returns the span without that gap. */
     Span skip(Span span) {
         byte[] end = span.end();
         if (span.isDescending()) {
@@ -32,7 +32,7 @@ final class Gaps {
         return after == null ? new Span(span.first(), span.first(), false) : new Span(after, end, false);
     }
 
-    /** No key in this span has a value. */
+    /** Records that no key in this span has a value. */
     void add(Span empty) {
         if (empty.isEmpty()) {
             return;
@@ -48,7 +48,7 @@ final class Gaps {
         gaps.put(first, new Span(first, end, false));
     }
 
-    /** A key has got a value. */
+    /** Records a put, splitting the gap that contains the key. */
     void fill(byte[] key) {
         Span gap = containing(key);
         if (gap == null) {

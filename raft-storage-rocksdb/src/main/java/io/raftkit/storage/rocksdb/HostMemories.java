@@ -6,17 +6,17 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Finds the memory of a state that was opened without one. The application opens it, and passes only a directory. */
+/** Chooses the {@link RocksDbMemory} for a state that is opened without one, based only on the state's directory. */
 final class HostMemories {
     private static final long CACHE_BYTES = 256 << 20;
     private static final long WRITE_BYTES = 256 << 20;
 
-    /** Static, because a host knows nothing of RocksDB. Its states keep their entry alive. */
+    /** Static, because the host does not depend on RocksDB. An entry lives as long as a state refers to its memory. */
     private static final Map<Path, WeakReference<RocksDbMemory>> BY_HOST = new HashMap<>();
 
     private HostMemories() {}
 
-    /** That of the host whose directory has the state, unless the options choose sizes of their own. */
+    /** The host's shared memory if the state is in a host's directory and has default sizes; otherwise unshared. */
     static RocksDbMemory of(Path state, RocksDbOptions options) {
         RocksDbOptions usual = RocksDbOptions.defaults();
         if (options.cacheBytes() == usual.cacheBytes() && options.commitBytes() == usual.commitBytes()) {

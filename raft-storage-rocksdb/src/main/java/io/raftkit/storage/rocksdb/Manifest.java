@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The durable part of RocksDB's list of table files. RocksDB takes a manifest that ends too early for an interrupted
- * write, and deletes the tables that it no longer lists. So each commit records its length in a file beside it.
+ * The synced part of RocksDB's manifest, which lists the table files. RocksDB treats a truncated manifest as an
+ * interrupted write, and deletes the tables that are no longer listed. To detect truncation first, each commit records
+ * the manifest's length in a separate file.
  *
  * @param length the bytes that were synced
  */
@@ -55,12 +56,12 @@ record Manifest(Path file, long length) {
         }
     }
 
-    /** Whether a recorded length tells an interrupted write from damage. */
+    /** Whether a length is recorded, so that corruption can be distinguished from an interrupted write. */
     boolean isRecorded() throws IOException {
         return recorded().isPresent();
     }
 
-    /** The part of this file that was recorded; empty if an earlier version has written it, or a crash came first. */
+    /** The manifest up to its recorded length; empty if an older release or a crash left no valid record. */
     private Optional<Manifest> recorded() throws IOException {
         Path record = file.resolveSibling(RECORD);
         ByteBuffer found = ByteBuffer.wrap(Files.exists(record) ? Files.readAllBytes(record) : new byte[0]);
@@ -70,7 +71,7 @@ record Manifest(Path file, long length) {
                 : Optional.empty();
     }
 
-    /** Needs no sync: an older length is still true, and a torn one proves nothing. */
+    /** Records the length. No sync is needed: a stale length is a valid lower bound, and a torn record is ignored. */
     void record() {
         try (FileChannel channel =
                 PrivateFiles.open(file.resolveSibling(RECORD), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {

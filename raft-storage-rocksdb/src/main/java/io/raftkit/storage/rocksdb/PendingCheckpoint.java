@@ -19,7 +19,7 @@ final class PendingCheckpoint {
         this.number = number;
     }
 
-    /** The last transaction in it. */
+    /** The number of the last transaction in the checkpoint. */
     long number() {
         return number;
     }

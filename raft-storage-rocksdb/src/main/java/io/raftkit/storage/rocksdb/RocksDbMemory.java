@@ -49,7 +49,7 @@ public final class RocksDbMemory {
         return new RocksDbMemory(cacheBytes, writeBytes);
     }
 
-    /** For a single state, whose changes only its {@code commitBytes} limit. */
+    /** Creates unshared memory for a single state. Only {@code commitBytes} limits its pending changes. */
     static RocksDbMemory ownedBy(RocksDbOptions options) {
         return new RocksDbMemory(options.cacheBytes(), Long.MAX_VALUE);
     }
@@ -62,7 +62,7 @@ public final class RocksDbMemory {
         return pending.get();
     }
 
-    /** The part of a further state. Close it after the state's databases. */
+    /** Registers another state. Close the returned share after the state's databases. */
     synchronized Share open() {
         if (cache == null) {
             cache = new LRUCache(cacheBytes, -1, false, 0.5);
@@ -92,7 +92,7 @@ public final class RocksDbMemory {
             return blocks;
         }
 
-        /** Counts the state's changes anew; under this lock, so that an older count cannot replace a newer one. */
+        /** Updates this state's pending bytes. Computed under the lock, so a stale count cannot replace a newer one. */
         synchronized void recount(LongSupplier bytes) {
             long now = isClosed ? 0 : bytes.getAsLong();
             pending.addAndGet(now - held);
@@ -100,9 +100,10 @@ public final class RocksDbMemory {
         }
 
         /**
-         * The size of changes at which the state must commit. Half of the budget goes to states that hold less than is
-         * left of it. The other half is divided equally, for an open and a running commit each: so a state never waits
-         * for an idle one, which keeps its changes until its commit interval ends.
+         * The size of pending changes at which this state must commit. Half of the write budget is a common pool, and a
+         * state may hold as much as is still free in that pool. The other half guarantees each state an equal share for
+         * one open and one running commit. So a busy state never waits for an idle state, which keeps its changes until
+         * its commit interval ends.
          */
         long allowance() {
             return Math.max(writeBytes / 2 - pending.get(), writeBytes / 4 / Math.max(1, states.get()));

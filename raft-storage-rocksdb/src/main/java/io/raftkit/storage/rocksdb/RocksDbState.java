@@ -61,7 +61,10 @@ public final class RocksDbState implements AutoCloseable {
         return open(directory, options, HostMemories.of(directory, options));
     }
 
-    /** Like {@link #open(Path, RocksDbOptions)}, within a shared memory. Its cache replaces that of the options. */
+    /**
+     * Like {@link #open(Path, RocksDbOptions)}, but uses the shared {@code memory}. The {@code cacheBytes} of the
+     * options are ignored.
+     */
     public static RocksDbState open(Path directory, RocksDbOptions options, RocksDbMemory memory) {
         if (!directory.getFileSystem().equals(FileSystems.getDefault())) {
             throw new IllegalArgumentException("RocksDB needs real files, but " + directory
@@ -98,7 +101,7 @@ public final class RocksDbState implements AutoCloseable {
         return Store.verify(directory);
     }
 
-    /** For a state machine that implements {@link Verifiable} without the base classes of this package. */
+    /** The verifier to return if your state machine implements {@link Verifiable} without extending a base class. */
     public Verifier verifier() {
         return store.verifier();
     }
@@ -172,8 +175,8 @@ public final class RocksDbState implements AutoCloseable {
     }
 
     /**
-     * The families as of the last {@link #commit}, while these go on changing. The disk keeps the values that are
-     * replaced until you close the result.
+     * Returns a read-only view of the families as of the last {@link #commit}. The live families can keep changing. The
+     * disk keeps the values that are replaced until you close the result.
      *
      * @throws IllegalStateException as {@link #capture} does
      */
@@ -202,7 +205,10 @@ public final class RocksDbState implements AutoCloseable {
         };
     }
 
-    /** Releases the files and the native memory. Changes since the last commit are lost, and the log has them. */
+    /**
+     * Releases the files and the native memory. Changes since the last commit are discarded; the node replays them from
+     * the log.
+     */
     @Override
     public void close() {
         try {

@@ -13,12 +13,12 @@ import java.time.Duration;
 import java.util.function.BiConsumer;
 
 /**
- * A {@link RocksDbStateMachine} whose commands, queries and results are values. Give the node {@code
- * protocol.stateMachine(this)}, and close this object after the node.
+ * A {@link RocksDbStateMachine} whose commands, queries and results are Java objects. Give the node
+ * {@code protocol.stateMachine(this)}, and close this object after the node.
  *
  * @param <C> the type of commands, usually a sealed interface of records
  * @param <Q> the type of queries
- * @param <R> the results of both
+ * @param <R> the result type of commands and queries
  */
 public abstract class RocksDbTypedStateMachine<C, Q, R>
         implements DurableTypedStateMachine<C, Q, R>, StateRows, AutoCloseable, Verifiable {

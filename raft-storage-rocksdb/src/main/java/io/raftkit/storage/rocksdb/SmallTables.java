@@ -39,7 +39,7 @@ final class SmallTables {
                 continue;
             }
             try (CompactionOptions options = new CompactionOptions()) {
-                options.setCompression(CompressionType.DISABLE_COMPRESSION_OPTION); // means: that of the level
+                options.setCompression(CompressionType.DISABLE_COMPRESSION_OPTION); // use the level's compression
                 db.compactFiles(options, family, run, level.level(), 0, null);
             } catch (RocksDBException e) {
                 // A compaction has taken one of the files. After an error of the disk, the next write fails too.

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  *   finish                         └ one WriteBatch, one flush       └ requested checkpoints, then the same
  * </pre>
  *
- * <p>RocksDB gets only whole transactions, each with its position, and only once the node's log has them. So whatever
- * it flushes is a commit. A transaction stays on the heap, where reads find it, until it is durable.
+ * <p>RocksDB gets only whole transactions, each with its position, and only once the node's log has them. So every
+ * flush leaves a consistent state on disk. A transaction stays on the heap, where reads find it, until it is durable.
  *
  * <p>The methods that wait for the disk are {@code synchronized}. The applying thread calls none of them, except to
  * replace the state.
@@ -58,13 +58,14 @@ final class Store implements ColumnFamily.Source, Closeable {
     /** The size of the transactions that could not be written. */
     private volatile long failedBytes;
 
-    // Of the applying thread: what has happened since the state was opened or replaced.
+    // Used only by the applying thread. Reset when the state is replaced.
     private Transaction open = new Transaction(1);
     private boolean isCommitted;
     private boolean isChanged;
     private boolean isCleared;
 
-    // Guarded by this: the last transactions in the memtables, in table files, and before the state was replaced.
+    // Guarded by this. The number of the last transaction that was written to the memtables, flushed to table files,
+    // and dropped because the state was replaced.
     private long written;
     private long flushed;
     private long dropped;
@@ -72,7 +73,7 @@ final class Store implements ColumnFamily.Source, Closeable {
     /** Guarded by this. */
     private long finishedCommits;
 
-    /** Databases that others have replaced. They stay until a commit, and while they are frozen. Guarded by this. */
+    /** Databases replaced by a restore. Deleted at the first commit when no frozen view uses them. Guarded by this. */
     private final List<Database> replaced = new ArrayList<>();
 
     /** Fills an empty directory with the files of a database, and syncs them. */
@@ -133,7 +134,7 @@ final class Store implements ColumnFamily.Source, Closeable {
                 files.keepUnlistedTables(current, tuning);
             }
             database = current == null ? Database.create(files.newDatabase(), tuning) : Database.open(current, tuning);
-            if (damage.damage().isEmpty()) { // otherwise it is a stand-in
+            if (damage.damage().isEmpty()) { // otherwise this is an empty placeholder for a corrupt database
                 files.publish(database.directory());
             }
             database.reportTo(damage);
@@ -169,7 +170,7 @@ final class Store implements ColumnFamily.Source, Closeable {
         isChanged = true;
         if (isCleared && open.bytes() >= allowedBytes()) {
             try {
-                writeUpTo(endTransaction()); // the database is not the current one, so this is no commit
+                writeUpTo(endTransaction()); // not a commit: the file "current" still names the old database
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -250,7 +251,7 @@ final class Store implements ColumnFamily.Source, Closeable {
         }
     }
 
-    /** Makes the transactions up to this one durable, unless they are. */
+    /** Makes all transactions up to {@code number} durable, if they are not yet. */
     private synchronized void writeUpTo(long number) throws IOException {
         Database database = view().database();
         if (number <= flushed) {
@@ -259,7 +260,7 @@ final class Store implements ColumnFamily.Source, Closeable {
         files.renewLock();
         Transaction unwritten = written < number ? mergeUnwritten(number) : null;
         try {
-            flush(database); // after a failure: no more goes into the memtables until they can be flushed
+            flush(database); // retry a failed flush before adding more to the memtables
             if (unwritten != null) {
                 database.write(unwritten);
                 written = number;
@@ -312,7 +313,7 @@ final class Store implements ColumnFamily.Source, Closeable {
         return checkpoint;
     }
 
-    /** Takes the requested checkpoints of earlier transactions. A failure is that of the checkpoint only. */
+    /** Takes the requested checkpoints of earlier transactions. A failed checkpoint does not fail the commit. */
     synchronized void takeCheckpointsBefore(long number) {
         for (PendingCheckpoint next = requested.peek();
                 next != null && next.number() < number;
@@ -350,7 +351,7 @@ final class Store implements ColumnFamily.Source, Closeable {
 
     /** {@code newest} takes the place of the open transaction. */
     private FrozenState freezeBelow(Transaction newest) {
-        // The database cannot get past the last commit meanwhile: only this thread begins the next one.
+        // No newer commit can reach the database during this method, because only this thread starts commits.
         View present = view();
         Database database = present.database();
         Database.Version version = database.keep();
@@ -359,7 +360,7 @@ final class Store implements ColumnFamily.Source, Closeable {
         return new FrozenState(new View(frozen, database, version), () -> database.release(version));
     }
 
-    /** A node commits before each capture, unless it takes the state machine for one on the heap. */
+    /** Fails if changes were never committed: the node probably does not know that the state machine is durable. */
     private void requireCommitted() {
         requireOpen();
         if (isChanged && !isCommitted) {
@@ -369,7 +370,10 @@ final class Store implements ColumnFamily.Source, Closeable {
         }
     }
 
-    /** Continues with other files. They have the sender's position, so they count only after the next commit. */
+    /**
+     * Switches to a database restored from a snapshot. Its files contain the sender's position, so it becomes the
+     * current database on disk only with the next commit.
+     */
     synchronized void replace(Content content) throws IOException {
         Path directory = newDatabase();
         try {
@@ -382,7 +386,7 @@ final class Store implements ColumnFamily.Source, Closeable {
         }
     }
 
-    /** Continues with an empty database, which counts only after the next commit. */
+    /** Switches to an empty database, which becomes the current database on disk only with the next commit. */
     synchronized void clear() throws IOException {
         continueWith(Database.create(newDatabase(), tuning));
         isCleared = true;

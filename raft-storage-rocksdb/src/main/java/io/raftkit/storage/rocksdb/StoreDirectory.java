@@ -56,7 +56,7 @@ final class StoreDirectory implements Closeable {
     private @Nullable Path current;
     private long lastNumber;
 
-    /** The databases that cannot be opened, while a stand-in has their place: see {@link StateDamage}. */
+    /** Corrupt databases, kept while an empty placeholder (stand-in) is open instead. See {@link StateDamage}. */
     private List<Path> unusable = List.of();
 
     private StoreDirectory(Path directory, DirectoryLock lock, StateDamage damage) {
@@ -112,7 +112,8 @@ final class StoreDirectory implements Closeable {
                 .filter(DATABASE_NAME.asMatchPredicate())
                 .toList();
         unusable = names.stream().map(directory::resolve).toList();
-        // A file "current" whose database is missing must not come to name the stand-in.
+        // Also skip the number in the file "current". If that database is missing, the placeholder must not get its
+        // name.
         lastNumber = Stream.concat(names.stream(), Stream.of(FIRST, nameOfCurrent(directory)))
                 .filter(DATABASE_NAME.asMatchPredicate())
                 .mapToLong(name -> Long.parseLong(name.substring(DATABASE.length())))
@@ -146,7 +147,7 @@ final class StoreDirectory implements Closeable {
     private void recover() throws IOException {
         String name = nameOfCurrent(directory);
         if (currentIn(directory).isPresent()) {
-            DurableFiles.syncDirectory(directory); // a killed process may not have, and the other database is deleted
+            DurableFiles.syncDirectory(directory); // "current" must be durable before other databases are deleted
             current = directory.resolve(name);
             lastNumber = Long.parseLong(name.substring(DATABASE.length()));
         }
@@ -185,9 +186,9 @@ final class StoreDirectory implements Closeable {
     }
 
     /**
-     * Called before RocksDB deletes the tables that its manifest does not list. Without a recorded length, a manifest that
-     * was cut between two records looks like an interrupted flush. So the files stay until the next commit, which shows
-     * that the node could continue the state.
+     * Preserves the database's files before RocksDB opens it and deletes tables that the manifest does not list.
+     * Without a recorded length, a manifest truncated between two records looks like an interrupted flush. So the files
+     * are kept until the next commit, which shows that the node could resume from this state.
      */
     void keepUnlistedTables(Path database, Tuning tuning) throws IOException {
         Manifest manifest = Manifest.in(database);
@@ -209,7 +210,7 @@ final class StoreDirectory implements Closeable {
     /** Like {@link #publish}, after a commit. */
     void committed(Path database) throws IOException {
         Path kept = directory.resolve(BEFORE_OPEN);
-        if (!database.equals(current) && Files.exists(kept)) { // the node could not continue it
+        if (!database.equals(current) && Files.exists(kept)) { // the node had to replace the old database
             damage.keepAside(List.of(kept));
         }
         publish(database);
@@ -230,7 +231,7 @@ final class StoreDirectory implements Closeable {
         }
     }
 
-    /** A start that is refused leaves the directory as it was. */
+    /** Deletes an uncommitted placeholder database, so that a failed startup leaves the directory unchanged. */
     void discardIfStandIn(Path closed) throws IOException {
         if (current == null && !closed.equals(directory.resolve(nameOfCurrent(directory)))) {
             discard(closed);

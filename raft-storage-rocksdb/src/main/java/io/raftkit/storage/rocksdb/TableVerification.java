@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * One pass over the manifest and the table files, with the checksums that RocksDB computed when it wrote them. A mismatch
- * counts only if the database still has that file: compactions delete tables meanwhile.
+ * One pass over the manifest and the table files, with the checksums that RocksDB computed when it wrote them. A
+ * mismatch counts only if the database still has that file: compactions delete tables meanwhile.
  */
 final class TableVerification implements Verifier.Pass {
     private final Database database;
@@ -45,7 +45,7 @@ final class TableVerification implements Verifier.Pass {
             hasBegun = true;
             left.addAll(database.tableChecksums().entrySet());
             return verifyManifest();
-        } catch (DamagedStateException | IllegalStateException e) { // it was reported, or the database is replaced
+        } catch (DamagedStateException | IllegalStateException e) { // already reported, or database replaced
             return -1;
         }
     }

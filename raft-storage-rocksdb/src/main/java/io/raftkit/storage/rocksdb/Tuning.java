@@ -56,7 +56,10 @@ final class Tuning implements AutoCloseable {
         family = own(new ColumnFamilyOptions(options));
     }
 
-    /** A snapshot needs the CRC32C of each table file, and would otherwise read them all. Java has no setter. */
+    /**
+     * Makes RocksDB record each table file's CRC32C, so that a snapshot need not read the files. The Java API has no
+     * setter for this option.
+     */
     private static DBOptions withFileChecksums() {
         Properties checksums = new Properties();
         checksums.setProperty("file_checksum_gen_factory", "FileChecksumGenCrc32cFactory");
@@ -72,7 +75,7 @@ final class Tuning implements AutoCloseable {
                 .setBytesPerSync(1 << 20); // a large sync would delay those of the Raft log
     }
 
-    /** Indexes and filters count towards the cache, in parts, so that they need not fit into it. */
+    /** Keeps indexes and filters in the block cache. They are partitioned, so they need not fit into it as a whole. */
     private void boundMemory(Options options) {
         options.setMaxOpenFiles(MAX_OPEN_FILES)
                 .setTableFormatConfig(new BlockBasedTableConfig()
@@ -100,7 +103,7 @@ final class Tuning implements AutoCloseable {
                         chosen.compresses() ? CompressionType.LZ4_COMPRESSION : CompressionType.NO_COMPRESSION);
     }
 
-    /** Deletions are small, so they would not cause the compactions that free the space of their values. */
+    /** Compacts files with many tombstones. Tombstones are too small to trigger a size-based compaction. */
     private void compactDeletions(Options options) {
         options.setTablePropertiesCollectorFactory(List.of(
                 own(TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(DELETIONS, DELETIONS, 0))));

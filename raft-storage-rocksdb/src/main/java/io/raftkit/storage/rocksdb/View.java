@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of a state: transactions on the heap over a database. The database may contain some of them already,
- * which changes nothing.
+ * A readable view of a state: in-memory transactions layered over a database. It is harmless if the database already
+ * contains some of the transactions.
  *
  * @param transactions newest first
  * @param version of the database; null for the latest
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 record View(List<Transaction> transactions, Database database, Database.@Nullable Version version) {
     private static final int MAX_PAGE_BYTES = 1 << 20;
 
-    /** A gap is noted once a range has stepped over so many deletions. */
+    /** A scan records a gap after skipping this many deletions. */
     private static final int GAP_DELETIONS = 16;
 
     /** Consecutive entries, and the span that follows them; null if there are no more. */
@@ -48,7 +48,7 @@ record View(List<Transaction> transactions, Database database, Database.@Nullabl
         return read(family, open.afterGap(span), limit, end -> open.foundGap(span.before(end), puts));
     }
 
-    /** If the span begins with many deletions, {@code gapEnd} gets keys before which it has no entry. */
+    /** Reads a page. If the span starts with many deletions, passes the end of that empty range to {@code gapEnd}. */
     private Page read(String family, Span span, int limit, Consumer<byte[]> gapEnd) {
         if (span.isEmpty()) {
             return new Page(List.of(), null);
@@ -72,7 +72,7 @@ record View(List<Transaction> transactions, Database database, Database.@Nullabl
         Changes.@Nullable Change next(byte @Nullable [] last);
     }
 
-    /** Of equal keys, that of the first cursor counts. */
+    /** Merges the cursors into a page. For equal keys, the first (newest) cursor wins. */
     private static Page merge(List<Cursor> cursors, Span span, int limit, Consumer<byte[]> gapEnd) {
         Changes.@Nullable Change[] heads = new Changes.Change[cursors.size()];
         for (int i = 0; i < heads.length; i++) {

@@ -1,4 +1,4 @@
-/** A state on disk in RocksDB, for large or busy states. Begin with {@code RocksDbStateMachine}. */
+/** A state on disk in RocksDB, for large or busy states. Start with {@code RocksDbStateMachine}. */
 @NullMarked
 package io.raftkit.storage.rocksdb;
 
