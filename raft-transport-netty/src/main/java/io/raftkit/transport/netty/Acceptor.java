@@ -60,7 +60,7 @@ final class Acceptor extends ChannelInitializer<Channel> {
 
     /** Learns which servers are connected. */
     interface Listener {
-        /** A server has connected. It listens at {@code server}'s address, as it says itself. */
+        /** A server has connected. {@code server} has the listening address that it announced. */
         void connected(Endpoint server);
 
         /** The connection of a server has closed. */
@@ -160,7 +160,7 @@ final class Acceptor extends ChannelInitializer<Channel> {
                 : conflict(hello, membership).<HelloResponse>map(Refused::new).orElse(response);
     }
 
-    /** Why a server is refused because of others that are connected. */
+    /** The reason to refuse a server because of existing connections: a duplicate id, or too many non-members. */
     private Optional<String> conflict(Hello hello, Membership membership) {
         NodeId from = hello.from().id();
         Sender present = senders.getOrDefault(from, bulkSenders.get(from));

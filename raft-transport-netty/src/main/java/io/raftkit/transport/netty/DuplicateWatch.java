@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Reports two running servers with one id. A refused connection alone is no evidence: after a power failure, a member
- * may restart elsewhere while its dead connection is still open. This handler joins the older connection, and reports
- * a risk only if that still delivers data well after the other server has appeared.
+ * may restart elsewhere while its dead connection is still open. This handler is added to the older connection, and
+ * reports a risk only if that connection still delivers data well after the other server has appeared.
  */
 final class DuplicateWatch extends ChannelInboundHandlerAdapter {
 

@@ -22,10 +22,10 @@ final class GroupLanes {
     private final Map<GroupId, Lane> lanes = new HashMap<>();
     private final Queue<Lane> turns = new PriorityQueue<>();
 
-    /** The bytes that each group would have sent by now. */
+    /** The virtual time of fair queueing: the bytes that each group would have sent by now at an equal rate. */
     private long served;
 
-    /** The messages of a group that has any. */
+    /** The queue of one group. Exists only while it is not empty. */
     private static final class Lane implements Comparable<Lane> {
         final Deque<EncodedMessage> messages = new ArrayDeque<>(2);
         long bytes;
@@ -69,13 +69,13 @@ final class GroupLanes {
         return message;
     }
 
-    /** The cost of a group's messages. */
+    /** The queued bytes of a group, overhead included. */
     long bytesOf(GroupId group) {
         Lane lane = lanes.get(group);
         return lane == null ? 0 : lane.bytes;
     }
 
-    /** Removes the newest message of the group that has most, if it has more than {@code bytes}; else returns null. */
+    /** Removes the newest message of the longest queue if that queue exceeds {@code bytes}; otherwise returns null. */
     @Nullable
     EncodedMessage dropFromLongerThan(long bytes) {
         Lane longest =

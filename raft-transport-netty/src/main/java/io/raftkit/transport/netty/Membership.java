@@ -38,7 +38,7 @@ record Membership(
     /** The protocol versions that this code speaks. */
     static final Versions VERSIONS = new Versions(1, BULK_CONNECTIONS);
 
-    /** All releases refuse another cluster with these words, so they are part of the protocol. */
+    /** Parses the refusal that a server of another cluster sends. All releases use this text, so it must not change. */
     private static final Pattern OTHER_CLUSTER =
             Pattern.compile(" belongs to cluster (\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12}), not ");
 
@@ -113,7 +113,7 @@ record Membership(
         return new Welcome(version, local.group(), cluster, self(), local.incarnation());
     }
 
-    /** Why {@code welcome} is wrong from the server that should be {@code dialled}; empty if it is right. */
+    /** The reason to reject a {@code welcome} that should come from {@code dialled}; empty if it is valid. */
     Optional<String> objection(NodeId dialled, Welcome welcome) {
         if (!welcome.from().equals(dialled)) {
             return Optional.of("this is " + welcome.from() + ", not " + dialled);

@@ -121,8 +121,8 @@ public final class NettyTransport implements Transport, RiskSource {
      * {@inheritDoc}
      *
      * <p>If the address of a member is not {@code host:port}, the transport logs that and does not connect to it. A
-     * member that cannot be reached at its address is also tried at the one that the user has named at the start, and
-     * at the one that it announces when it connects to this server.
+     * member that cannot be reached at its address is also tried at the address that was configured at startup, and at
+     * the address that it announces when it connects to this server.
      *
      * @throws IllegalStateException if it was not started
      */
@@ -225,7 +225,7 @@ public final class NettyTransport implements Transport, RiskSource {
         return started().peers().queuedBytes(member);
     }
 
-    /** The number of failures that no peer should be able to cause. */
+    /** The number of unexpected internal errors. No input from a peer should be able to cause one. */
     long errors() {
         return started().errors();
     }

@@ -52,7 +52,7 @@ final class Peer {
         return isSame;
     }
 
-    /** Replaces the further addresses at which the server is tried. */
+    /** Replaces the alternative addresses at which the server is tried. */
     void hinted(List<String> further) {
         addresses.hinted(further);
     }

@@ -50,7 +50,7 @@ final class PeerConnection {
     /** Size of a batch. Small messages share a buffer, because allocating one costs more than encoding a message. */
     private static final int BATCH_BYTES = 64 << 10;
 
-    /** After so many bytes, a flush lets the event loop handle other connections and received messages. */
+    /** After this many bytes, a flush lets the event loop handle other connections and received messages. */
     private static final int MAX_BYTES_PER_FLUSH = 1 << 20;
 
     private final NodeId id;
@@ -71,13 +71,13 @@ final class PeerConnection {
     private @Nullable Channel channel;
     private @Nullable Future<?> retry;
 
-    /** Resets the backoff when the connection has lasted. */
+    /** The timer that resets the backoff once the connection has stayed open for {@code maxReconnectDelay}. */
     private @Nullable Future<?> probation;
 
     /** Whether to connect once, although the connection is not kept open. */
     private boolean isWanted;
 
-    /** The address of the present connection, or of the next attempt. */
+    /** The address of the current connection, or of the next attempt. */
     private String address;
 
     private ClusterId theirCluster = ClusterId.NONE;
@@ -117,7 +117,7 @@ final class PeerConnection {
         return isBulk ? hello.forBulk() : hello;
     }
 
-    /** Why {@code welcome} is wrong; empty if it is right. */
+    /** The reason to reject {@code welcome}; empty if it is valid. */
     Optional<String> objection(Welcome welcome) {
         return isBulk && welcome.version() < Membership.BULK_CONNECTIONS
                 ? Optional.of("it has gone back to protocol version " + welcome.version())
@@ -307,7 +307,7 @@ final class PeerConnection {
         } else if (isKeptOpen || isBulk || !context.membership().get().others().containsKey(id)) {
             logFailure(subject, reason(cause));
         } else {
-            context.log().debug(subject + ": " + reason(cause)); // a former member need not run
+            context.log().debug(subject + ": " + reason(cause)); // a former member is probably shut down
         }
         close(opened);
         ended(opened);
@@ -358,7 +358,7 @@ final class PeerConnection {
         }
         theirCluster = welcome.cluster();
         version = welcome.version();
-        // Not at once: a peer that closes each connection must not be connected to without delay.
+        // Reset the backoff only later, so that a peer that closes every connection causes no tight reconnect loop.
         probation = loop.schedule(
                 backoff::reset, context.options().maxReconnectDelay().toNanos(), TimeUnit.NANOSECONDS);
         connected = true;

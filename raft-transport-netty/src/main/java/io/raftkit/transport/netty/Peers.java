@@ -47,7 +47,7 @@ final class Peers implements Acceptor.Listener {
         }
     }
 
-    /** Replaces the further addresses of servers, to be tried in turn with those of the configuration. */
+    /** Replaces the alternative addresses of servers, to be tried in turn with those of the configuration. */
     void hint(List<Endpoint> servers) {
         hints = servers.stream()
                 .collect(Collectors.groupingBy(

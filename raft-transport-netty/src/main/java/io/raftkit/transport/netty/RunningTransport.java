@@ -168,7 +168,7 @@ final class RunningTransport implements RiskSource {
         }
     }
 
-    /** Uses protobuf-java once, so that a version that does not fit fails the start, not each handshake. */
+    /** Exercises protobuf-java once, so that an incompatible version fails at startup, not at every handshake. */
     private void tryOutCodec() {
         try {
             HandshakeCodec.decodeResponse(HandshakeCodec.encode(new HelloResponse.Refused("a trial")));
@@ -177,7 +177,7 @@ final class RunningTransport implements RiskSource {
         }
     }
 
-    /** Netty ends an event loop after an {@link Error} in its own code. No message would arrive any more. */
+    /** Reports a failure if Netty stops the event loop, as after an internal {@link Error}. No message could arrive. */
     private void watchEventLoop() {
         var unused = loop.terminationFuture()
                 .addListener(end -> context.receiver()

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Messages that wait to be written on one connection, limited by their bytes. Thread-safe.
  *
- * <p>A lone node's messages keep their order, except that pieces of snapshots come last. On a connection that has
+ * <p>A standalone node's messages keep their order, except that pieces of snapshots come last. On a connection that has
  * carried several groups, the order is:
  *
  * <ol>
@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>pieces of snapshots
  * </ol>
  *
- * If the queue is full, it drops all heartbeats but the newest of each group, and then messages of the group that has
- * most.
+ * If the queue is full, it drops all heartbeats but the newest of each group, and then messages of the group with the
+ * most queued bytes.
  */
 final class SendQueue {
     /** The approximate memory for a queued message in addition to its bytes. */
@@ -132,7 +132,7 @@ final class SendQueue {
         }
     }
 
-    /** The groups that have lost messages: each once, until the queue has been half empty. */
+    /** Returns the groups with newly dropped messages. A group is reported again only after the queue is half empty. */
     synchronized List<GroupId> takeCongested() {
         List<GroupId> groups = List.copyOf(unreported);
         unreported.clear();

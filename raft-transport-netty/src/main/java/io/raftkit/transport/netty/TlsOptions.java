@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * TLS 1.3 with certificates on both sides, for {@link NettyOptions.Builder#tls}. Immutable.
  *
- * <p>The certificate of a server must contain its node id as a DNS name in the SAN extension, exactly:
- * {@code subjectAltName=DNS:n1}. A connection is refused if the other side's certificate does not contain the node id
- * that it claims, or is not signed by a trusted authority. docs/operations/SECURITY.md shows how to create certificates.
+ * <p>The certificate of a server must contain its node id as a DNS name in the SAN extension, exactly: {@code
+ * subjectAltName=DNS:n1}. A connection is refused if the other side's certificate does not contain the node id that it
+ * claims, or is not signed by a trusted authority. docs/operations/SECURITY.md shows how to create certificates.
  */
 public final class TlsOptions {
     private static final Duration DEFAULT_RELOAD_PERIOD = Duration.ofSeconds(30);
@@ -110,8 +110,8 @@ public final class TlsOptions {
     }
 
     /**
-     * Lets a client port also accept the certificates of these authorities. The transport does not, so their holders
-     * cannot pass as members. The file is read again with the others.
+     * Lets a client port also accept the certificates of these authorities. Connections between members do not accept
+     * them, so a client cannot impersonate a member. The file is reloaded with the other certificates.
      *
      * @param authorities a PEM file with authorities that the members do not trust
      * @throws IllegalArgumentException for options from {@link #of}
@@ -119,7 +119,7 @@ public final class TlsOptions {
     public TlsOptions clientTrust(Path authorities) {
         if (source == null) {
             throw new IllegalArgumentException("TlsOptions.of uses only the application's trust manager:"
-                    + " give the client port options of its own");
+                    + " instead of clientTrust, give the client port separate TlsOptions");
         }
         return new TlsOptions(
                 new WithClientAuthorities(ofMembers(source), authorities), null, null, openSsl, reloadPeriod);
@@ -142,7 +142,7 @@ public final class TlsOptions {
     }
 
     /**
-     * Starts TLS for the transport of {@code self}. Reloads certificates until that is closed.
+     * Starts TLS for the transport of {@code self}. Reloads certificates until the result is closed.
      *
      * @throws TransportException if the certificate, its key or the trusted certificates cannot be used
      */

@@ -8,7 +8,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 
-/** Accepts the clients of an authority of their own, beside those that the members' trust accepts. */
+/** Accepts client certificates signed by a separate client CA, as well as those that the members trust. */
 final class ClientTrust extends X509ExtendedTrustManager {
     private final X509TrustManager members;
     private final X509TrustManager clients;
@@ -35,7 +35,7 @@ final class ClientTrust extends X509ExtendedTrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
         checkClientTrusted(chain, type);
-        // A JDK may share the keys of session tickets between ports. The client must not resume at that of members.
+        // A JDK may share session ticket keys between ports. Prevent a client from resuming on the members' port.
         engine.getHandshakeSession().invalidate();
     }
 

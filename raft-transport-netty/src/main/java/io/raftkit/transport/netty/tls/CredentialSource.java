@@ -9,7 +9,7 @@ import java.util.Optional;
 /** Where {@link ReloadingCertificates} reads from. {@code toString} names the place for messages, without secrets. */
 public sealed interface CredentialSource permits PemFiles, Pkcs12File, ManagerFactories, WithClientAuthorities {
     /**
-     * Reads the present credentials. Of several keys, it takes the one for {@code self}.
+     * Reads the current credentials. Of several keys, it takes the one for {@code self}.
      *
      * @throws IOException if a file cannot be read; the message names it
      * @throws GeneralSecurityException if the content is invalid; the message says why

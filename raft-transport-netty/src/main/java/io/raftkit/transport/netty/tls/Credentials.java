@@ -39,7 +39,7 @@ public record Credentials(
         TrustManagerFactory trust,
         Set<X509Certificate> authorities,
         List<X509Certificate> ofClients) {
-    /** For keys that allow any parameters. */
+    /** The signature parameters for RSASSA-PSS keys that do not specify their own. */
     private static final PSSParameterSpec PSS =
             new PSSParameterSpec("SHA-256", "MGF1", MGF1ParameterSpec.SHA256, 32, PSSParameterSpec.TRAILER_FIELD_BC);
 
@@ -93,7 +93,7 @@ public record Credentials(
         return chain.equals(other.chain) && authorities.equals(other.authorities) && ofClients.equals(other.ofClients);
     }
 
-    /** Why a side with the same trust would refuse this certificate from a TLS client, or from a TLS server. */
+    /** The reason why a peer with the same trust store would reject this certificate; empty if it would accept it. */
     Optional<String> objection(boolean asClient) {
         X509Certificate[] presented = chain.toArray(X509Certificate[]::new);
         try {

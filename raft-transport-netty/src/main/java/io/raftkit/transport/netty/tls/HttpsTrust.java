@@ -22,8 +22,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Checks the certificates of HTTPS servers. Where a node is {@linkplain #expect expected}, the certificate must name its
- * id, as for the transport. Elsewhere it must name the machine, as for a browser.
+ * Checks the certificates of HTTPS servers. Where a node is {@linkplain #expect expected}, the certificate must name
+ * its id, as for the transport. Elsewhere it must name the machine, as for a browser.
  */
 public final class HttpsTrust extends X509ExtendedTrustManager {
     private final Supplier<X509TrustManager> authorities;
@@ -82,7 +82,7 @@ public final class HttpsTrust extends X509ExtendedTrustManager {
         throw new CertificateException("the server's address is unknown");
     }
 
-    /** False if no node is expected there. */
+    /** Verifies the certificate of the node expected at this address. Returns false if no node is expected. */
     private boolean isExpectedNode(X509Certificate[] chain, String type, SSLSession session)
             throws CertificateException {
         NodeId node = expected.get(key(session.getPeerHost(), session.getPeerPort()));

@@ -17,8 +17,8 @@ import javax.net.ssl.X509KeyManager;
 /**
  * Credentials that the application supplies.
  *
- * @param keys returns an initialized factory with the present key
- * @param trust returns an initialized factory with the present authorities
+ * @param keys returns an initialized factory with the current key
+ * @param trust returns an initialized factory with the current authorities
  */
 public record ManagerFactories(Supplier<KeyManagerFactory> keys, Supplier<TrustManagerFactory> trust)
         implements CredentialSource {

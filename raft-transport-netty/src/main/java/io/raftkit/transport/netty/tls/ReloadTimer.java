@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repeats the reloads of all certificates of this process, so that a client needs no thread for its own. A reload that
- * blocks delays no other. Thread-safe.
+ * One timer for all certificate reloads in this process, so that each client does not need its own thread. A reload
+ * that blocks delays no other. Thread-safe.
  */
 final class ReloadTimer {
     /** Static, because clients have no common owner. It has no thread while there is nothing to reload. */
@@ -29,7 +29,7 @@ final class ReloadTimer {
         this.workers = new CallbackThreads(name + "-reload");
     }
 
-    /** Runs {@code reload} once a period, with the caller's context class loader. The result stops that. */
+    /** Runs {@code reload} once a period, with the caller's context class loader. Run the result to cancel. */
     synchronized Runnable repeat(Duration period, Runnable reload) {
         if (timer == null) {
             timer = new ScheduledThreadPoolExecutor(1, this::newThread);
@@ -80,7 +80,7 @@ final class ReloadTimer {
             try {
                 workers.execute(next);
             } catch (OutOfMemoryError noThread) {
-                next.run(); // late for the others, but the certificate must not expire
+                next.run(); // delays other reloads, but the certificate must not expire
             }
         }
 

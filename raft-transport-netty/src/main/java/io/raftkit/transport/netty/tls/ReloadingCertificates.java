@@ -17,8 +17,9 @@ import java.util.Optional;
  * Certificates that are read again when they change. New ones are used once they are valid, fit their key and are
  * trusted; until then, for instance while only some files are replaced, the old certificate stays in use.
  *
- * <p>The own trust stands in for that of the other side. This holds only if it has accepted the own certificate before:
- * clients and servers may have different authorities, and each trust only that of the other.
+ * <p>The local trust store is used to predict whether peers will accept a new certificate, but only if it has accepted
+ * a local certificate before. Clients and servers may have different CAs, and each side may trust only the other side's
+ * CA.
  */
 public final class ReloadingCertificates implements RiskSource {
     private static final String SUBJECT = "certificates were not reloaded";
@@ -76,7 +77,10 @@ public final class ReloadingCertificates implements RiskSource {
                         key -> log.risk(Risk.Kind.SETUP, READABLE, "chmod 600 " + key), () -> log.resolved(READABLE));
     }
 
-    /** Why the own trust refuses the own certificate. A client, or a port for clients, needs only one of its uses. */
+    /**
+     * The reason why the local trust store rejects the local certificate, if it does. Between nodes, a certificate
+     * needs both clientAuth and serverAuth. For a client or a client port, either is enough.
+     */
     private Optional<String> objection(Credentials checked) {
         Optional<String> asClient = checked.objection(true);
         Optional<String> asServer = checked.objection(false);
@@ -100,7 +104,7 @@ public final class ReloadingCertificates implements RiskSource {
         return credentials.validUntil();
     }
 
-    /** The newest ones, for new connections. */
+    /** The newest TLS contexts, for new connections. */
     public TlsContexts contexts() {
         return contexts;
     }
@@ -128,7 +132,7 @@ public final class ReloadingCertificates implements RiskSource {
     private void replaceWith(Credentials read) throws IOException, GeneralSecurityException {
         read.require(self.value(), Instant.now());
         Optional<String> objection = objection(read);
-        // The removal of an authority always takes effect: its key may be stolen.
+        // Only a new certificate can be rejected here. Removing a CA must take effect, since its key may be stolen.
         boolean isRenewal = !read.chain().equals(credentials.chain());
         if (isRenewal && hasTrustedItself && objection.isPresent()) {
             throw new GeneralSecurityException(objection.get());

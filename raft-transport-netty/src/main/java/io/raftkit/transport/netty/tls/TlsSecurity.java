@@ -79,8 +79,9 @@ public final class TlsSecurity implements ConnectionSecurity, RiskSource {
     }
 
     /**
-     * Why the other side of a dialled connection may be no server, for a client that expects no particular id. A trusted
-     * certificate is enough only if this client's own would not pass as a server's. Otherwise it must name the host.
+     * Checks that the peer is a server and not another client, for a client that expects no particular node id. Returns
+     * the reason if that is in doubt. A trusted certificate is enough only if this client's own certificate would be
+     * rejected as a server's. Otherwise the peer's certificate must name the host.
      */
     public Optional<String> objectionToUnnamedServer(Channel channel, InetSocketAddress dialled) {
         SSLSession session = channel.pipeline().get(SslHandler.class).engine().getSession();
@@ -97,7 +98,10 @@ public final class TlsSecurity implements ConnectionSecurity, RiskSource {
                 + " the use clientAuth (docs/operations/SECURITY.md)");
     }
 
-    /** A trust manager of the application may refuse every certificate outside a handshake, which proves nothing. */
+    /**
+     * Whether the trust manager accepts the peer as a server, but not this client. Both are tested, because a custom
+     * trust manager may reject every certificate outside a handshake.
+     */
     private boolean tellsServersFromClients(SSLSession session)
             throws SSLPeerUnverifiedException, CertificateException {
         Certificate[] own = session.getLocalCertificates(); // null if the other side has asked for none

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
-/** Starts to use the Netty of the application, which may be 4.1, 4.2, or a mixture that does not work (ADR 0032). */
+/** Initializes the application's Netty, which may be 4.1, 4.2, or a mixture that does not work (ADR 0032). */
 public final class NettyLibrary {
     private NettyLibrary() {}
 
@@ -38,7 +38,7 @@ public final class NettyLibrary {
         }
     }
 
-    /** Sends a frame without a socket, so that jars that do not fit each other fail here, not at each connection. */
+    /** Sends a frame without a socket, so that incompatible Netty jars fail here, not at each connection. */
     public static void tryOut() {
         EmbeddedChannel channel = new EmbeddedChannel(new KeepAlive(Duration.ofMinutes(1), new TransportLog("")));
         channel.writeOutbound(FrameWriter.keepAlive(channel.alloc()));

@@ -39,7 +39,7 @@ public record Sockets(
         ChannelFactory<? extends SocketChannel> connecting) {
     private static final Logger LOG = LoggerFactory.getLogger("io.raftkit.transport.netty.NettyTransport");
 
-    /** So many loops read more requests than a node can replicate. */
+    /** More loops would not help: this many already read requests faster than a node can replicate them. */
     private static final int MAX_CLIENT_LOOPS = 8;
 
     /** The number of loops for the connections of clients. The other half of the cores does the requested work. */
@@ -77,13 +77,13 @@ public record Sockets(
     }
 
     /** Loops for the JDK's sockets. */
-    @SuppressWarnings("deprecation") // 4.1 has no other class, and in 4.2 it wraps the successor
+    @SuppressWarnings("deprecation") // Netty 4.1 has only this class; 4.2 deprecates it
     public static Sockets nio(int loops, ThreadFactory threads) {
         return new Sockets(
                 "NIO", new NioEventLoopGroup(loops, threads), NioServerSocketChannel::new, NioSocketChannel::new);
     }
 
-    /** The message of a failure as with NIO. Native sockets put the system call in front, or have no message. */
+    /** Normalizes an error message to NIO's wording. Native sockets prefix the system call, or give no message. */
     public static String reason(Throwable failure) {
         String message = String.valueOf(failure.getMessage());
         if (failure instanceof NotYetConnectedException) { // reset before anything was read
@@ -96,7 +96,7 @@ public record Sockets(
 
     /** In a class of its own, because the library may be missing. */
     private static final class OfEpoll {
-        @SuppressWarnings("deprecation") // 4.1 has no other class, and in 4.2 it wraps the successor
+        @SuppressWarnings("deprecation") // Netty 4.1 has only this class; 4.2 deprecates it
         static Sockets open(int loops, ThreadFactory threads, SelectStrategyFactory waiting) {
             Epoll.ensureAvailability();
             return new Sockets(

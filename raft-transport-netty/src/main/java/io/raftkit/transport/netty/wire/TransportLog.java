@@ -110,7 +110,7 @@ public final class TransportLog implements RiskSource {
         }
     }
 
-    /** The number of failures that no peer should be able to cause. */
+    /** The number of unexpected internal errors. No input from a peer should be able to cause one. */
     public long errors() {
         return errors.sum();
     }
@@ -128,7 +128,10 @@ public final class TransportLog implements RiskSource {
         warn(subject + ": " + reason);
     }
 
-    /** Like {@link #warnOnce}, and a risk until it is {@link #resolved}. Strangers must not choose the subject. */
+    /**
+     * Like {@link #warnOnce}, and also reports a risk until it is {@link #resolved}. The subject must not come from
+     * untrusted input, because the number of risks is not bounded.
+     */
     public void risk(Risk.Kind kind, String subject, String reason) {
         report(kind, subject, reason, Long.MAX_VALUE);
     }
