@@ -11,6 +11,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.LogId;
 import io.raftkit.spi.DirectoryLock;
 import io.raftkit.spi.DurableFiles;
+import io.raftkit.spi.PrivateFiles;
 import io.raftkit.spi.StateMachine.Capture;
 import java.io.IOException;
 import java.io.InputStream;
@@ -111,7 +112,7 @@ final class SnapshotFiles {
         prepare();
         Path temporary = directory.resolve(CHECKPOINT + ".tmp");
         try {
-            try (FileChannel channel = FileChannel.open(temporary, CREATE, TRUNCATE_EXISTING, WRITE)) {
+            try (FileChannel channel = PrivateFiles.open(temporary, CREATE, TRUNCATE_EXISTING, WRITE)) {
                 content.writeTo(Channels.newOutputStream(channel));
                 channel.force(true);
             }

@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class CheckpointFileTest {
@@ -27,6 +31,17 @@ class CheckpointFileTest {
             assertThat(store.list()).isEmpty();
             store.deleteCheckpoint();
             assertThat(directory).isEmptyDirectory();
+        }
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void onlyTheOwnerCanReadACheckpoint(@TempDir Path directory) throws IOException {
+        try (FileSnapshotStore store = FileSnapshotStore.open(directory)) {
+            store.saveCheckpoint(target -> target.write(1));
+
+            assertThat(Files.getPosixFilePermissions(directory.resolve("checkpoint")))
+                    .isEqualTo(PosixFilePermissions.fromString("rw-------"));
         }
     }
 
