@@ -151,7 +151,7 @@ final class ExportCommand implements Callable<Integer> {
             }
             List<String> notes = new ArrayList<>();
             notes.add("There was no snapshot, so this is the state after the last entry of the log.");
-            if (!state.isCommitted()) {
+            if (!state.isCommitted() && state.metadata().lastIncluded().index() > 1) {
                 notes.add(uncommitted(state.metadata().lastIncluded()));
             }
             return copy(SnapshotArchive.newest(temporary).orElseThrow(), notes);

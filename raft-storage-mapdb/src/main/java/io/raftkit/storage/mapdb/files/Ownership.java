@@ -272,7 +272,7 @@ public final class Ownership implements AutoCloseable {
                 ? refused
                 : new StorageException(
                         "the log in " + directory + " cannot be opened: " + RootCause.of(cause) + ". A segment takes "
-                                + (segmentBytes >> 20) + " MiB of free space",
+                                + Math.max(1, segmentBytes >> 20) + " MiB of free space",
                         cause);
     }
 
