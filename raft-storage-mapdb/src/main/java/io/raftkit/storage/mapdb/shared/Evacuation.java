@@ -61,7 +61,7 @@ final class Evacuation {
      * The next sections, of at most {@code maxBytes} unless there is only one; none if all is copied. If they are not
      * written, this evacuation must not be continued.
      *
-     * @throws StorageException if an entry of the {@link #current} replica cannot be read
+     * @throws StorageException if an entry of the current replica cannot be read
      */
     List<Section> next(long maxBytes) {
         batch = new ArrayList<>();

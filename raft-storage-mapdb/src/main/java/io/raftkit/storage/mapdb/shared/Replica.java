@@ -132,7 +132,7 @@ final class Replica {
         index.dropUpTo(base.index());
     }
 
-    /** See {@link LogStore#read}. Truncations that happen meanwhile are for the caller to notice. */
+    /** See {@code LogStore.read}. Truncations that happen meanwhile are for the caller to notice. */
     List<LogEntry> read(long after, long upTo, long maxBytes) {
         EntryReader reader = new EntryReader(this, after, upTo, maxBytes);
         for (EntryReader.Piece piece = plan(reader); piece != null; piece = plan(reader)) {
