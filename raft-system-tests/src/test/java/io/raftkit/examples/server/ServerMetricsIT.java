@@ -106,6 +106,9 @@ class ServerMetricsIT {
                 .collect(Collectors.toSet());
 
         assertThat(named).hasSizeGreaterThan(8).allMatch(text::contains);
+        assertThat(page.substring(page.indexOf("## Alarms")).lines().filter(ALARM.asPredicate()))
+                .isNotEmpty()
+                .allMatch(row -> row.contains("]("), "links to a runbook");
     }
 
     @Test

@@ -35,7 +35,7 @@ class OperationsGuideIT {
 
     @Test
     void everyCommandForOperationsWorks() throws Exception {
-        assertThat(run(commands("OPERATIONS.md", 6))).contains("serving", "configurationIndex");
+        assertThat(run(commands("OPERATIONS.md", 11))).contains("serving", "node 3 is removed", "re-added");
     }
 
     @Test
@@ -45,7 +45,7 @@ class OperationsGuideIT {
 
     @Test
     void everyCommandForBackupAndRecoveryWorks() throws Exception {
-        assertThat(run(afterTheStart(commands("RECOVERY.md", 4))))
+        assertThat(run(afterTheStart(commands("RECOVERY.md", 11))))
                 .containsSubsequence("backup.raft is verified", "hello", "only member of the new cluster", "hello");
     }
 
