@@ -29,6 +29,9 @@ class MainTest {
         compare --clients 0,1         | none of the contenders can be measured with --clients 1
         compare --clients 1 --groups 2 | --groups cannot be measured with --clients
         latency --contenders echo     | echo needs --clients
+        compare --contenders raftkit@no.jar | no file no.jar
+        compare --contenders raftkit@pom.xml | cannot read pom.xml as a jar
+        compare --contenders echo@pom.xml | only RaftKit can come from another build
         compare --windows 0           | --windows must be at least 1
         latency --jvm-for workload --percents 0 | --percents must be at least 1
         restart --windows 0           | must be more than 0

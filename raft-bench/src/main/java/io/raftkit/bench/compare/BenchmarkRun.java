@@ -46,19 +46,25 @@ final class BenchmarkRun {
      * round starts with another library.
      *
      * @param jvms lists of points that share a JVM, and differ only in their load
+     * @param sideBySide whether the libraries alternate window by window, and not JVM by JVM
      */
-    void measureInRounds(List<List<Scenario>> jvms, int rounds) throws IOException, InterruptedException {
+    void measureInRounds(List<List<Scenario>> jvms, int rounds, boolean sideBySide)
+            throws IOException, InterruptedException {
         jvms.forEach(points -> points.forEach(this::requireSupportedSetup));
         List<RaftLibrary> order = new ArrayList<>(libraries);
         for (int round = 1; round <= rounds; round++) {
             for (List<Scenario> points : jvms) {
-                for (RaftLibrary library : order) {
-                    if (points.stream().anyMatch(point -> supports(library, point))) {
-                        measure(
-                                points.stream()
-                                        .map(point -> point.withLibrary(library.name()))
-                                        .toList(),
-                                round);
+                List<List<Scenario>> contenders = order.stream()
+                        .filter(library -> points.stream().anyMatch(point -> supports(library, point)))
+                        .map(library -> points.stream()
+                                .map(point -> point.withLibrary(library.name()))
+                                .toList())
+                        .toList();
+                if (sideBySide) {
+                    save(launcher.measureInTurns(contenders, round));
+                } else {
+                    for (List<Scenario> scenarios : contenders) {
+                        measure(scenarios, round);
                     }
                 }
             }
@@ -102,10 +108,14 @@ final class BenchmarkRun {
     /** Measures scenarios in one JVM, prints the results, and saves all results so far. */
     List<Measurement> measure(List<Scenario> scenarios, int round) throws IOException, InterruptedException {
         List<Measurement> results = launcher.measure(scenarios, round);
+        save(results);
+        return results;
+    }
+
+    private void save(List<Measurement> results) throws IOException {
         measurements.addAll(results);
         results.forEach(result -> System.out.println(line(result)));
         report().write(out.resolve("results.json"));
-        return results;
     }
 
     private static String line(Measurement measurement) {

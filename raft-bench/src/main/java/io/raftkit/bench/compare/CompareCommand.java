@@ -81,7 +81,7 @@ public final class CompareCommand implements Callable<Integer> {
             }
         }
         BenchmarkRun run = load.newRun();
-        run.measureInRounds(jvms, load.rounds);
+        run.measureInRounds(jvms, load.rounds, load.sideBySide);
         return run.finish();
     }
 

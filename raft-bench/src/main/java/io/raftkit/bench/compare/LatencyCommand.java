@@ -51,12 +51,17 @@ public final class LatencyCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         List<Scenario> scenarios =
                 load.withClients(load.scenario().withSizes(members, value).withWorkload(workload));
-        if (load.jvmFor == LoadOptions.JvmFor.WORKLOAD
+        if ((load.jvmFor == LoadOptions.JvmFor.WORKLOAD || load.sideBySide)
                 && percents.all().stream().anyMatch(each -> each < 1)) {
             throw new UsageException("--percents must be at least 1, not " + percents.all());
         }
         BenchmarkRun run = load.newRun();
-        if (rates.all().isEmpty()) {
+        if (rates.all().isEmpty() && load.sideBySide) {
+            List<List<Scenario>> jvms = scenarios.stream()
+                    .map(each -> inOneJvm(each.withOutstanding(capacityOutstanding)))
+                    .toList();
+            run.measureInRounds(jvms, load.rounds, load.sideBySide);
+        } else if (rates.all().isEmpty()) {
             for (int round = 1; round <= load.rounds; round++) {
                 for (Scenario scenario : scenarios) {
                     for (RaftLibrary library : run.librariesThatSupport(scenario)) {
@@ -72,27 +77,32 @@ public final class LatencyCommand implements Callable<Integer> {
                         .map(rate -> scenario.withRate(rate, 0))
                         .toList()));
             }
-            run.measureInRounds(jvms, load.rounds);
+            run.measureInRounds(jvms, load.rounds, load.sideBySide);
         }
         return run.finish();
+    }
+
+    private List<Scenario> parts(Scenario capacity) {
+        return percents.all().stream()
+                .map(percent -> capacity.withRate(0, percent))
+                .toList();
+    }
+
+    private List<Scenario> inOneJvm(Scenario capacity) {
+        return load.inWindows(
+                Stream.concat(Stream.of(capacity), parts(capacity).stream()).toList());
     }
 
     /** Measures one round of one library. */
     private void measureAtPercents(BenchmarkRun run, Scenario capacity, int round)
             throws IOException, InterruptedException {
-        List<Scenario> parts = percents.all().stream()
-                .map(percent -> capacity.withRate(0, percent))
-                .toList();
         if (load.jvmFor == LoadOptions.JvmFor.WORKLOAD) {
-            run.measure(
-                    load.inWindows(
-                            Stream.concat(Stream.of(capacity), parts.stream()).toList()),
-                    round);
+            run.measure(inOneJvm(capacity), round);
             return;
         }
         RoundStatistics closedLoop = new RoundStatistics(run.measure(load.inWindows(List.of(capacity)), round));
         if (closedLoop.hasSucceeded()) {
-            for (Scenario part : parts) {
+            for (Scenario part : parts(capacity)) {
                 run.measure(
                         load.inWindows(List.of(part.withCapacity(closedLoop.median(Measurement::perSecond)))), round);
             }

@@ -75,6 +75,12 @@ final class LoadOptions {
             description = "A new JVM and warm-up for each point, or for each workload.")
     JvmFor jvmFor;
 
+    @Option(
+            names = "--side-by-side",
+            description = "Keeps all contenders running, and gives each one window in turn."
+                    + " Needs memory for all their heaps.")
+    boolean sideBySide;
+
     @Option(names = "--out", paramLabel = "DIR", description = "Directory for results.json and results.html.")
     Path out = Path.of("target/bench-results");
 

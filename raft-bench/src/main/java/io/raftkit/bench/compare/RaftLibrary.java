@@ -77,11 +77,14 @@ public interface RaftLibrary {
     }
 
     /**
-     * Finds a library on the class path.
+     * Finds a library on the class path, or in {@linkplain OtherBuild another build}.
      *
      * @throws UsageException if there is none with this name
      */
     static RaftLibrary named(String name) {
+        if (name.contains(OtherBuild.SEPARATOR)) {
+            return new OtherBuild(name);
+        }
         Map<String, RaftLibrary> all = new TreeMap<>();
         for (RaftLibrary library : ServiceLoader.load(RaftLibrary.class)) {
             all.put(library.name(), library);

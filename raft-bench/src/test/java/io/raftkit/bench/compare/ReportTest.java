@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkit.bench.cluster.AdapterKind;
+import io.raftkit.bench.compare.measurement.Counts;
 import io.raftkit.bench.compare.measurement.Machine;
 import io.raftkit.bench.compare.measurement.Measurement;
 import io.raftkit.bench.compare.measurement.Measurement.Latency;
@@ -78,6 +79,22 @@ class ReportTest {
         RoundStatistics uneven = new RoundStatistics(List.of(measured("c", 1, 50), measured("c", 2, 200)));
         assertThat(own.ratioToBest("a", Map.of("a", own, "b", slow, "c", uneven)))
                 .isEqualTo(new Spread(1.75, 0.5, 3));
+    }
+
+    @Test
+    void ratiosCompareWindowsOfTheSameTurnAndLeaveOutUnknownCounts() {
+        Counts own = new Counts(500, -1, 3);
+        Counts other = new Counts(2000, -1, 4);
+        Report report = report(List.of(
+                measured("a", 1, 100).withCounts(own),
+                measured("a", 2, 900).withCounts(own),
+                measured("b", 1, 50).withCounts(other),
+                measured("b", 2, 300).withCounts(other)));
+
+        assertThat(ReportTables.text(report).replaceAll(" +", " "))
+                .contains("| a / b | 2.50 (2.00-3.00) | 1.00 | 0.25 | 0.75 |", "| 2,000 | 4.000 |")
+                .doesNotContain("r/w calls");
+        assertThat(ReportPage.of(report)).contains("a / b");
     }
 
     @Test

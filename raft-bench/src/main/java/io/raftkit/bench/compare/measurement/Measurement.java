@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  *     results.json} omits it if it is 0
  * @param cpuByRole processor time per request of each process; {@code null} and omitted if the members share a process,
  *     or another one led at the end
+ * @param counts allocation, system calls and context switches per request; {@code null} and omitted without requests
  * @param failure why the measurement failed; {@code null} if it succeeded
  */
 public record Measurement(
@@ -46,9 +47,10 @@ public record Measurement(
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) double stolenPercent,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) int leaderChanges,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CpuByRole cpuByRole,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Counts counts,
         @Nullable String failure) {
 
-    /** A result without the processor time of each process. */
+    /** A result without counts, and without the processor time of each process. */
     public Measurement(
             Scenario scenario,
             int round,
@@ -82,6 +84,7 @@ public record Measurement(
                 foreignCpuPercent,
                 stolenPercent,
                 leaderChanges,
+                null,
                 null,
                 failure);
     }
@@ -120,12 +123,12 @@ public record Measurement(
                 100.0 * costs.stolenNanos() / costs.nanos(),
                 0,
                 null,
+                null,
                 null);
     }
 
     public static Measurement failed(Scenario scenario, int round, String failure) {
-        return new Measurement(
-                scenario, round, 0, Latency.NONE, Latency.NONE, 0, 0, 0, 0, 0, 0, 0, -1, 0, 0, null, failure);
+        return new Measurement(scenario, round, 0, Latency.NONE, Latency.NONE, 0, 0, 0, 0, 0, 0, 0, -1, 0, 0, failure);
     }
 
     public boolean succeeded() {
@@ -133,18 +136,22 @@ public record Measurement(
     }
 
     public Measurement inRound(int number) {
-        return with(number, leaderChanges, cpuByRole);
+        return with(number, leaderChanges, cpuByRole, counts);
     }
 
     public Measurement withLeaderChanges(int number) {
-        return with(round, number, cpuByRole);
+        return with(round, number, cpuByRole, counts);
     }
 
     public Measurement withCpuByRole(CpuByRole perRequest) {
-        return with(round, leaderChanges, perRequest);
+        return with(round, leaderChanges, perRequest, counts);
     }
 
-    private Measurement with(int number, int changes, @Nullable CpuByRole byRole) {
+    public Measurement withCounts(Counts perRequest) {
+        return with(round, leaderChanges, cpuByRole, perRequest);
+    }
+
+    private Measurement with(int number, int changes, @Nullable CpuByRole byRole, @Nullable Counts counted) {
         return new Measurement(
                 scenario,
                 number,
@@ -162,6 +169,7 @@ public record Measurement(
                 stolenPercent,
                 changes,
                 byRole,
+                counted,
                 failure);
     }
 }

@@ -1,7 +1,6 @@
 package io.raftkit.bench.compare.measurement;
 
 import com.sun.management.OperatingSystemMXBean;
-import com.sun.management.ThreadMXBean;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -16,7 +15,7 @@ import java.util.stream.Stream;
  * @param nanos when they were read, a time of {@link System#nanoTime}
  * @param cpuNanos processor time of all members and proxies, including compilers and garbage collectors
  * @param writtenBytes bytes that all members have written to disks; 0 if the kernel does not say
- * @param allocatedBytes bytes that the threads still alive have allocated on the heap of this process
+ * @param allocatedBytes bytes allocated on the heap of this process
  * @param collections number of garbage collections, young and full
  * @param collectionMillis total duration of the garbage collections
  * @param fullCollections number of full garbage collections
@@ -35,12 +34,8 @@ public record ProcessCosts(
         long stolenNanos) {
 
     public static ProcessCosts now(Setup setup) {
-        ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
         OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
-        long allocated = 0;
-        for (long bytes : threads.getThreadAllocatedBytes(threads.getAllThreadIds())) {
-            allocated += Math.max(0, bytes);
-        }
+        long allocated = ClusterJvms.allocatedHere();
         long collections = 0;
         long millis = 0;
         long full = 0;
@@ -74,9 +69,7 @@ public record ProcessCosts(
         if (!setup.processes() && setup.roundTripMillis() == 0) {
             return List.of();
         }
-        return ProcessHandle.current().parent().stream()
-                .flatMap(launcher -> Stream.concat(Stream.of(launcher), launcher.descendants()))
-                .filter(process -> !process.equals(ProcessHandle.current()))
+        return Stream.concat(ProcessHandle.current().parent().stream(), ClusterJvms.othersWithChildren())
                 .toList();
     }
 

@@ -5,15 +5,9 @@ import java.util.List;
 
 /** The processes of a cluster in which each member has its own. The clients are in this one, unless it is the leader. */
 public record Roles(ProcessHandle leader, List<ProcessHandle> followers) {
-    /** This process leads, and its parent has started the followers. */
+    /** This process leads, and the other JVMs of its contender follow. */
     public static Roles ofThisLeader() {
-        ProcessHandle self = ProcessHandle.current();
-        return new Roles(
-                self,
-                self.parent().stream()
-                        .flatMap(ProcessHandle::children)
-                        .filter(each -> !each.equals(self))
-                        .toList());
+        return new Roles(ProcessHandle.current(), ClusterJvms.others());
     }
 
     /** The processor time since the start of each process. */

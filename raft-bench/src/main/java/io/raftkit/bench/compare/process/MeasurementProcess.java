@@ -6,9 +6,12 @@ import io.raftkit.bench.cluster.LoadGenerator;
 import io.raftkit.bench.cluster.LoadGenerator.Latencies;
 import io.raftkit.bench.cluster.LoadGenerator.Window;
 import io.raftkit.bench.compare.MemberConfig;
+import io.raftkit.bench.compare.OtherBuild;
 import io.raftkit.bench.compare.RaftLibrary;
 import io.raftkit.bench.compare.RemoteLibrary;
 import io.raftkit.bench.compare.Requester;
+import io.raftkit.bench.compare.measurement.ClusterJvms;
+import io.raftkit.bench.compare.measurement.Counters;
 import io.raftkit.bench.compare.measurement.CpuByRole;
 import io.raftkit.bench.compare.measurement.Measurement;
 import io.raftkit.bench.compare.measurement.ProcessCosts;
@@ -37,6 +40,9 @@ import org.slf4j.LoggerFactory;
  * With {@link Setup#clients}, this JVM has the clients, and starts one for each server.
  */
 public final class MeasurementProcess {
+    /** In place of the port of a {@link Gate}, for a contender that runs alone. */
+    static final int NO_GATE = 0;
+
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Logger LOG = LoggerFactory.getLogger(MeasurementProcess.class);
     private static final int CONCURRENT_WHILE_FILLING = 256;
@@ -47,22 +53,26 @@ public final class MeasurementProcess {
 
     private MeasurementProcess() {}
 
-    /** Arguments: a JSON array of {@link Scenario}, one of {@link MemberConfig}, and the file for the results. */
+    /**
+     * Arguments: a JSON array of {@link Scenario}, one of {@link MemberConfig}, the file for the results, and the port of
+     * the {@link Gate}.
+     */
     public static void main(String[] arguments) {
         MemberProcess.exitWithParent();
         int exit = 1;
         try {
             List<Scenario> scenarios = List.of(JSON.readValue(arguments[0], Scenario[].class));
-            RaftLibrary library = RaftLibrary.named(scenarios.get(0).contender());
+            RaftLibrary library = OtherBuild.libraryOf(scenarios.get(0).contender());
             List<MemberConfig> members = List.of(JSON.readValue(arguments[1], MemberConfig[].class));
             Setup setup = scenarios.get(0).setup();
             Path result = Path.of(arguments[2]);
+            int gate = Integer.parseInt(arguments[3]);
             if (setup.clients() > 0) {
                 try (ServedCluster cluster = new ServedCluster((RemoteLibrary) library, members, setup)) {
-                    JSON.writeValue(result.toFile(), measure(scenarios, cluster));
+                    JSON.writeValue(result.toFile(), measure(scenarios, cluster, gate));
                 }
             } else {
-                measureInLeader(scenarios, InProcessCluster.start(library, members, setup), result);
+                measureInLeader(scenarios, InProcessCluster.start(library, members, setup), result, gate);
             }
             exit = 0;
         } catch (Exception | LinkageError e) {
@@ -72,14 +82,15 @@ public final class MeasurementProcess {
         System.exit(exit);
     }
 
-    private static void measureInLeader(List<Scenario> scenarios, InProcessCluster cluster, Path result)
+    private static void measureInLeader(List<Scenario> scenarios, InProcessCluster cluster, Path result, int gate)
             throws Exception {
         boolean isAlone = !scenarios.get(0).setup().processes();
         if (!isAlone) {
+            ClusterJvms.register();
             cluster.awaitLeadership();
             claimMeasurement(Path.of(result + ".leader"));
         }
-        JSON.writeValue(result.toFile(), measure(scenarios, cluster));
+        JSON.writeValue(result.toFile(), measure(scenarios, cluster, gate));
         if (isAlone && scenarios.get(0).setup().groups() == 0) { // hundreds of groups may take minutes
             cluster.close(); // Otherwise, another process would become leader and report that as a failure.
         }
@@ -98,10 +109,15 @@ public final class MeasurementProcess {
      * need the capacity} come last, and take the median throughput of the others for it.
      */
     public static List<Measurement> measure(List<Scenario> scenarios, MeasuredCluster cluster) throws Exception {
+        return measure(scenarios, cluster, NO_GATE);
+    }
+
+    private static List<Measurement> measure(List<Scenario> scenarios, MeasuredCluster cluster, int gate)
+            throws Exception {
         long warmUp = scenarios.get(0).warmUpMillis();
         List<Scenario> given =
                 scenarios.stream().filter(each -> !each.needsCapacity()).toList();
-        List<Measurement> results = measure(given, cluster, warmUp);
+        List<Measurement> results = measure(given, cluster, warmUp, gate);
         double[] rates =
                 results.stream().mapToDouble(Measurement::perSecond).sorted().toArray();
         double capacity = (rates[(rates.length - 1) / 2] + rates[rates.length / 2]) / 2;
@@ -110,20 +126,28 @@ public final class MeasurementProcess {
                 .map(each -> each.withCapacity(capacity))
                 .toList();
         if (!parts.isEmpty()) {
-            results.addAll(measure(parts, cluster, warmUp / SECOND_WARM_UP_RATIO));
+            results.addAll(measure(parts, cluster, warmUp / SECOND_WARM_UP_RATIO, gate));
         }
+        awaitTurn(gate); // stopping the cluster would disturb the last window of the next contender
         return results;
     }
 
+    private static void awaitTurn(int gate) {
+        if (gate != NO_GATE) {
+            Gate.awaitTurn(gate);
+        }
+    }
+
     /** Several scenarios share the warm-up in equal parts. */
-    private static List<Measurement> measure(List<Scenario> scenarios, MeasuredCluster cluster, long warmUpMillis)
-            throws Exception {
+    private static List<Measurement> measure(
+            List<Scenario> scenarios, MeasuredCluster cluster, long warmUpMillis, int gate) throws Exception {
         Scenario scenario = scenarios.get(0);
-        RaftLibrary library = RaftLibrary.named(scenario.contender());
+        RaftLibrary library = OtherBuild.libraryOf(scenario.contender());
         Leadership leadership = prepare(scenario, cluster);
         var unusedCosts = ProcessCosts.now(scenario.setup()); // the first reading is slow, and would be late
-        boolean isShared = scenarios.size() > 1;
-        if (isShared) {
+        var unusedCounts = new Counters().read();
+        boolean warmsUpFirst = scenarios.size() > 1 || gate != NO_GATE;
+        if (warmsUpFirst) {
             List<Scenario> distinct = scenarios.stream().distinct().toList();
             for (Scenario each : distinct) {
                 Supplier<Window> part = () -> Window.startingNow(0, warmUpMillis / distinct.size());
@@ -132,9 +156,10 @@ public final class MeasurementProcess {
         }
         List<Measurement> results = new ArrayList<>();
         for (Scenario each : scenarios) {
+            awaitTurn(gate);
             int changesBefore = leadership.changes();
             Supplier<Window> window =
-                    () -> Window.startingNow(isShared ? SETTLE_MILLIS : warmUpMillis, each.windowMillis());
+                    () -> Window.startingNow(warmsUpFirst ? SETTLE_MILLIS : warmUpMillis, each.windowMillis());
             Measurement result = run(each, generators(library, each, leadership), window, cluster);
             results.add(
                     result.withLeaderChanges(Math.max(result.leaderChanges(), leadership.changes() - changesBefore)));
@@ -177,10 +202,16 @@ public final class MeasurementProcess {
         return generators;
     }
 
+    private static Counters.Reading readAt(long nanoTime, Counters counters) throws IOException, InterruptedException {
+        TimeUnit.NANOSECONDS.sleep(nanoTime - System.nanoTime());
+        return counters.read();
+    }
+
     private static Measurement run(
             Scenario scenario, List<LoadGenerator> generators, Supplier<Window> time, MeasuredCluster cluster)
             throws Exception {
         Optional<Roles> roles = cluster.roles(scenario.setup());
+        Counters counters = new Counters();
         Window window = time.get();
         ExecutorService threads = Executors.newCachedThreadPool(task -> new Thread(task, "load"));
         try {
@@ -188,6 +219,10 @@ public final class MeasurementProcess {
             for (LoadGenerator generator : generators) {
                 running.add(threads.submit(() -> generator.run(window)));
             }
+            // On its own thread, so that it does not delay the readings of the processor time.
+            Future<List<Counters.Reading>> counted = threads.submit(() -> generators.isEmpty()
+                    ? List.of()
+                    : List.of(readAt(window.begin(), counters), readAt(window.end(), counters)));
             TimeUnit.NANOSECONDS.sleep(window.begin() - System.nanoTime());
             Optional<CpuByRole> atBegin = roles.map(Roles::used);
             ProcessCosts before = ProcessCosts.now(scenario.setup());
@@ -198,7 +233,11 @@ public final class MeasurementProcess {
             for (Future<Latencies> each : running) {
                 latencies.add(each.get());
             }
+            List<Counters.Reading> readings = counted.get();
             Measurement result = Measurement.of(scenario, latencies, costs);
+            if (latencies.count() > 0) {
+                result = result.withCounts(readings.get(1).perRequest(readings.get(0), latencies.count()));
+            }
             if (!roles.map(Roles::leader).equals(cluster.roles(scenario.setup()).map(Roles::leader))) {
                 return result.withLeaderChanges(1); // remote clients may follow a leader without a failed request
             }

@@ -5,6 +5,7 @@ import io.raftkit.bench.compare.MemberConfig;
 import io.raftkit.bench.compare.RaftLibrary;
 import io.raftkit.bench.compare.RemoteLibrary;
 import io.raftkit.bench.compare.RunningServer;
+import io.raftkit.bench.compare.measurement.ClusterJvms;
 import java.io.BufferedReader;
 import java.io.EOFException;
 import java.io.IOException;
@@ -49,6 +50,7 @@ final class ServingProcess implements RunningServer {
         try {
             RunningServer server = ((RemoteLibrary) RaftLibrary.named(arguments[0]))
                     .serve(JSON.readValue(arguments[1], MemberConfig.class), Integer.parseInt(arguments[2]));
+            ClusterJvms.register();
             while (System.in.read() >= 0) {
                 server.requireNoFailure();
                 System.out.println(server.isLeader() ? LEADS : FOLLOWS);

@@ -18,6 +18,8 @@ public final class ReportPage {
         page.heading("Libraries").table(ReportTables.settings(report));
         TextTable results = ReportTables.results(report);
         page.heading("Results").table(results).facts(ReportTables.legend(results));
+        ReportTables.ratios(report)
+                .ifPresent(ratios -> page.heading(ReportTables.RATIOS).table(ratios));
         Set<String> workloads = new LinkedHashSet<>();
         report.byPoint().keySet().stream()
                 .filter(point -> point.outstanding() > 0)

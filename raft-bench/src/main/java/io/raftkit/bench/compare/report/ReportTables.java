@@ -1,5 +1,6 @@
 package io.raftkit.bench.compare.report;
 
+import io.raftkit.bench.compare.measurement.Counts;
 import io.raftkit.bench.compare.measurement.CpuByRole;
 import io.raftkit.bench.compare.measurement.Machine;
 import io.raftkit.bench.compare.measurement.Measurement;
@@ -23,7 +24,9 @@ public final class ReportTables {
     private static final double MIB = 1 << 20;
 
     /** Number of columns that refer to requests. They are empty for an idle cluster. */
-    private static final int REQUEST_COLUMNS = 10;
+    private static final int REQUEST_COLUMNS = 13;
+
+    static final String RATIOS = "The first library divided by each other one, window by window: median and range";
 
     /** The columns of the results, each with its explanation. */
     private static final Map<String, String> COLUMNS = columns();
@@ -43,6 +46,10 @@ public final class ReportTables {
         columns.put("follower us", "the part of one follower's process, on average");
         columns.put("clients us", "the part of the process with all remote clients and the load generator");
         columns.put("bytes/request", "heap that the measuring JVM, with its nodes, allocates for each request");
+        columns.put("all JVMs' bytes", "heap that all nodes, clients and the load generator allocate for each request");
+        columns.put(
+                "r/w calls", "system calls of the read and write families per request; no send, recv, sync or wait");
+        columns.put("switches", "context switches of all nodes, clients and the load generator for each request");
         columns.put("CPU %", "processor time of all nodes and the load generator, in percent of one core");
         columns.put("full GCs", "full garbage collections, which stop all nodes; the highest number in a round");
         columns.put("others' CPU %", "processor time of other processes and virtual machines, in percent of one core");
@@ -70,6 +77,7 @@ public final class ReportTables {
                         .append(": ")
                         .append(meaning)
                         .append('\n'));
+        ratios(report).ifPresent(table -> text.append("\n" + RATIOS + "\n\n").append(table));
         for (String failure : failures(report)) {
             text.append('\n').append(failure).append('\n');
         }
@@ -140,6 +148,49 @@ public final class ReportTables {
         return table;
     }
 
+    /** The first library of each point relative to each other one; empty if nothing can be compared. */
+    static Optional<TextTable> ratios(Report report) {
+        TextTable table = new TextTable()
+                .row(
+                        "workload",
+                        "load",
+                        "libraries",
+                        "requests/s",
+                        "CPU us/request",
+                        "all JVMs' bytes",
+                        "r/w calls",
+                        "switches");
+        report.byPoint().forEach((point, libraries) -> {
+            if (point.percentOfCapacity() > 0 || point.workload().equals(Workload.IDLE)) {
+                return;
+            }
+            var measured = libraries.entrySet().stream()
+                    .filter(each -> each.getValue().hasSucceeded())
+                    .toList();
+            for (int i = 1; i < measured.size(); i++) {
+                String names =
+                        measured.get(0).getKey() + " / " + measured.get(i).getKey();
+                List<String> cells = new ArrayList<>(List.of(workload(point), load(point), names));
+                cells.addAll(
+                        ratioCells(measured.get(0).getValue(), measured.get(i).getValue()));
+                table.row(cells);
+            }
+        });
+        return table.rows().size() > 1 ? Optional.of(table) : Optional.empty();
+    }
+
+    private static List<String> ratioCells(RoundStatistics first, RoundStatistics other) {
+        return Stream.<ToDoubleFunction<Measurement>>of(
+                        Measurement::perSecond,
+                        Measurement::cpuMicrosPerOperation,
+                        counted(Counts::allocatedBytes),
+                        counted(Counts::readWriteCalls),
+                        counted(Counts::contextSwitches))
+                .map(value -> first.ratiosTo(other, value).toArray())
+                .map(ratios -> ratios.length == 0 ? "" : format("%.2f", Spread.of(ratios)))
+                .toList();
+    }
+
     /** Explains the columns of the results. */
     static Map<String, String> legend(TextTable results) {
         Map<String, String> legend = new LinkedHashMap<>(COLUMNS);
@@ -177,7 +228,23 @@ public final class ReportTables {
                 cpu(rounds, CpuByRole::leader),
                 cpu(rounds, CpuByRole::follower),
                 cpu(rounds, CpuByRole::clients),
-                format("%,.0f", rounds.median(Measurement::bytesPerOperation)));
+                format("%,.0f", rounds.median(Measurement::bytesPerOperation)),
+                median("%,.0f", rounds, Counts::allocatedBytes),
+                median("%,.3f", rounds, Counts::readWriteCalls),
+                median("%,.3f", rounds, Counts::contextSwitches));
+    }
+
+    /** Empty if no round has this count. */
+    private static String median(String pattern, RoundStatistics rounds, ToDoubleFunction<Counts> count) {
+        double[] known = rounds.rounds().stream()
+                .mapToDouble(counted(count))
+                .filter(value -> value >= 0)
+                .toArray();
+        return known.length == 0 ? "" : format(pattern, Spread.of(known).median());
+    }
+
+    private static ToDoubleFunction<Measurement> counted(ToDoubleFunction<Counts> count) {
+        return round -> round.counts() == null ? -1 : count.applyAsDouble(round.counts());
     }
 
     /** Empty if no round has a time for this role. */

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.DoubleStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,17 @@ public record RoundStatistics(List<Measurement> rounds) {
 
     public double median(ToDoubleFunction<Measurement> value) {
         return spread(value).median();
+    }
+
+    /** A value relative to that of another library, for each round in which both have it. */
+    DoubleStream ratiosTo(RoundStatistics other, ToDoubleFunction<Measurement> value) {
+        return rounds.stream()
+                .filter(own -> own.succeeded() && value.applyAsDouble(own) >= 0)
+                .flatMapToDouble(own -> other.rounds.stream()
+                        .filter(theirs -> theirs.succeeded() && theirs.round() == own.round())
+                        .mapToDouble(value)
+                        .filter(theirs -> theirs > 0)
+                        .map(theirs -> value.applyAsDouble(own) / theirs));
     }
 
     /**

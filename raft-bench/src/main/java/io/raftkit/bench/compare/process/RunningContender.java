@@ -1,0 +1,139 @@
+package io.raftkit.bench.compare.process;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.raftkit.bench.compare.MemberConfig;
+import io.raftkit.bench.compare.RaftLibrary;
+import io.raftkit.bench.compare.measurement.ClusterJvms;
+import io.raftkit.bench.compare.measurement.Measurement;
+import io.raftkit.bench.compare.measurement.Scenario;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** The launcher's view of the JVMs that run {@link MeasurementProcess} for one contender. */
+final class RunningContender implements AutoCloseable {
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** Time that a JVM may take in addition to warm-up and measurement. */
+    private static final long STARTUP_MILLIS = 180_000;
+
+    private static final long BETWEEN_WINDOWS_MILLIS = 3000;
+    private static final long FILL_MILLIS_PER_KEY = 1;
+
+    private final List<Scenario> scenarios;
+    private final Path directory;
+    private final Path result;
+    private final Path log;
+    private final Gate gate;
+    private final Network network;
+    private final List<Process> processes = new ArrayList<>();
+    private final CompletableFuture<Integer> firstExit = new CompletableFuture<>();
+    private boolean isRunning = true;
+    private @Nullable String failure;
+
+    RunningContender(List<Scenario> scenarios, Path directory) throws IOException, InterruptedException {
+        this.scenarios = scenarios;
+        this.directory = directory;
+        this.result = directory.resolve("result.json");
+        this.log = directory.resolve("log.txt");
+        this.gate = new Gate(timeoutMillis(scenarios));
+        this.network = new Network(scenarios.get(0), directory);
+    }
+
+    /** Unless it takes turns, the contender measures all its windows in the first turn. */
+    void start(JvmLauncher launcher, boolean takesTurns) throws IOException {
+        RaftLibrary library = RaftLibrary.named(scenarios.get(0).contender());
+        JvmLauncher own = launcher.withOption(ClusterJvms.option(Files.createDirectory(directory.resolve("jvms"))));
+        for (List<MemberConfig> members : byJvm(scenarios.get(0), network.members())) {
+            List<String> arguments = List.of(
+                    JSON.writeValueAsString(scenarios),
+                    JSON.writeValueAsString(members),
+                    result.toString(),
+                    String.valueOf(takesTurns ? gate.port() : MeasurementProcess.NO_GATE));
+            Process process = own.command(library, MeasurementProcess.class, arguments)
+                    .redirectErrorStream(true)
+                    .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+                    .start();
+            processes.add(process);
+            var unused = process.onExit().thenRun(() -> {
+                firstExit.complete(process.exitValue());
+                gate.close();
+            });
+        }
+    }
+
+    boolean isRunning() {
+        return isRunning;
+    }
+
+    /** Returns when the contender waits for its next turn, or has ended. */
+    void takeTurn() throws IOException {
+        try {
+            if (!isRunning || gate.giveTurn()) {
+                return;
+            }
+            if (firstExit.join() != 0 || !Files.exists(result)) {
+                failure = "exit code " + firstExit.join() + JvmLauncher.tail(log);
+            }
+        } catch (TimeoutException e) {
+            failure = "the JVM was still running after " + timeoutMillis(scenarios) + " ms" + JvmLauncher.tail(log);
+        }
+        close();
+    }
+
+    /** One result for each scenario, after the contender has ended. */
+    List<Measurement> results(int round) throws IOException {
+        String reason = failure;
+        return reason == null
+                ? numbered(List.of(JSON.readValue(result.toFile(), Measurement[].class)), round)
+                : scenarios.stream()
+                        .map(each -> Measurement.failed(each, round, reason))
+                        .toList();
+    }
+
+    /** Gives each window of a scenario a round of its own, so that ratios compare one window with one. */
+    private static List<Measurement> numbered(List<Measurement> results, int round) {
+        List<Scenario> scenarios = results.stream().map(Measurement::scenario).toList();
+        List<Measurement> numbered = new ArrayList<>();
+        for (Measurement each : results) {
+            int windows = Collections.frequency(scenarios, each.scenario());
+            int earlier = Collections.frequency(scenarios.subList(0, numbered.size()), each.scenario());
+            numbered.add(each.inRound((round - 1) * windows + earlier + 1));
+        }
+        return numbered;
+    }
+
+    private static List<List<MemberConfig>> byJvm(Scenario scenario, List<MemberConfig> members) {
+        // The JVM of remote clients starts their servers.
+        return scenario.setup().processes() && scenario.setup().clients() == 0
+                ? members.stream().map(List::of).toList()
+                : List.of(members);
+    }
+
+    private static long timeoutMillis(List<Scenario> scenarios) {
+        Scenario first = scenarios.get(0);
+        long filling = first.setup().filled() ? first.keys() * FILL_MILLIS_PER_KEY : 0;
+        return STARTUP_MILLIS
+                + filling
+                + scenarios.stream()
+                        .mapToLong(each -> each.warmUpMillis() + each.windowMillis() + BETWEEN_WINDOWS_MILLIS)
+                        .sum();
+    }
+
+    @Override
+    public void close() {
+        if (isRunning) {
+            isRunning = false;
+            processes.forEach(process -> JvmLauncher.kill(process.toHandle()));
+            processes.forEach(process -> process.onExit().join());
+            network.close();
+            gate.close();
+        }
+    }
+}
