@@ -21,7 +21,7 @@ import java.util.zip.ZipOutputStream;
 /**
  * A contender on another build of RaftKit, such as {@code raftkit-json@old/raft-bench.jar}.
  *
- * <p>Its JVMs get the benchmark's classes from this build, so that load and instruments are the same for all contenders.
+ * <p>Its JVMs get the benchmark's classes from this build, so that load and instruments are the same for all builds.
  * They get no other class of this build: a module that the other build lacks is an error, and never a mix of versions.
  */
 public final class OtherBuild implements RaftLibrary {

@@ -8,8 +8,8 @@ record Series(List<Long> samples) {
     static final int SIXTHS = 6;
 
     /**
-     * Whether the median of the last sixth is at most {@code tolerance} above the upper quartile of the third. Caches may
-     * fill during the first two sixths. The quartile allows for the sawtooth of log compaction, and unlike a maximum, it
+     * Whether the median of the last sixth is at most the tolerance above the upper quartile of the third. Caches may
+     * fill in the first two sixths. The quartile allows for the sawtooth of log compaction, and unlike a maximum, it
      * lets no single peak hide a leak.
      */
     boolean levelsOff(long tolerance) {

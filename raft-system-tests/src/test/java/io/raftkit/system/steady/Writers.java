@@ -15,7 +15,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Writers that check each result, and replace their client and session every few seconds. Any failed request counts. */
+/** Writers that check each result, and replace their client and session every few seconds. No request may fail. */
 final class Writers implements AutoCloseable {
     private static final int BATCH = 16;
     private static final long ANSWER_MINUTES = 3;

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds a measuring JVM between its windows, while other contenders have their turn. The JVM connects to a loopback port
+ * Holds a measuring JVM between its windows, while others have their turn. The JVM connects to a loopback port
  * of the launcher, and continues when the launcher closes that connection. Neither side polls.
  */
 final class Gate implements AutoCloseable {

@@ -54,7 +54,7 @@ public final class MeasurementProcess {
     private MeasurementProcess() {}
 
     /**
-     * Arguments: a JSON array of {@link Scenario}, one of {@link MemberConfig}, the file for the results, and the port of
+     * Arguments: a JSON array of {@link Scenario}, one of {@link MemberConfig}, the result file, and the port of
      * the {@link Gate}.
      */
     public static void main(String[] arguments) {
