@@ -79,6 +79,7 @@ class OrdinaryLifeIT {
         servers.forEach(server -> server.awaitApplied(1));
         awaitNoAlarm(START);
         try (Writers writers = new Writers(deployment)) {
+            writers.start();
             writers.limitTo(capacity(writers) / 2);
             System.out.println("samples: "
                     + Stream.of(Resource.values()).map(each -> each.label).collect(Collectors.joining("; ")));
@@ -101,10 +102,6 @@ class OrdinaryLifeIT {
 
     /** Writes a second without a limit, in the second of two periods. The first is the warm-up. */
     private static double capacity(Writers writers) throws Exception {
-        Eventually.holds("the first acknowledged write", () -> {
-            writers.requireNoFailure();
-            return writers.acknowledged.get() > 0;
-        });
         long seconds = Math.max(10, Math.min(30, DURATION.toMinutes()));
         TimeUnit.SECONDS.sleep(seconds);
         long before = writers.acknowledged.get();

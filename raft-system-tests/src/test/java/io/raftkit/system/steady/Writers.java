@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.Session;
 import io.raftkit.client.RaftClient;
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.model.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,12 +35,24 @@ final class Writers implements AutoCloseable {
     private volatile long nanosPerBatch;
     private volatile boolean isStopped;
 
-    /** Starts writing as fast as possible. */
     Writers(Deployment deployment) {
         this.deployment = deployment;
+    }
+
+    /** Returns when all write as fast as they can. They connect one by one, because cold JVMs are slow at TLS. */
+    void start() {
+        nanosPerBatch = SECOND;
         for (int id = 0; id < Slots.WRITERS; id++) {
-            running.add(threads.submit(new Writer(id)));
+            Writer writer = new Writer(id);
+            running.add(threads.submit(writer));
+            Eventually.holds("the first write of writer " + id, () -> {
+                requireNoFailure();
+                synchronized (expected) {
+                    return writer.count > 0;
+                }
+            });
         }
+        nanosPerBatch = 0;
     }
 
     void limitTo(double writesPerSecond) {
