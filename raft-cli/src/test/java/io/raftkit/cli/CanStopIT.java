@@ -107,6 +107,7 @@ class CanStopIT {
 
         awaitTolerated(0);
         await(1, "in trouble: n3)", "status --can-stop n2 --without n3");
+        await(1, "in trouble: n3)", "status --can-stop n2");
         await(isHost ? 1 : 0, isHost ? "groups may be missing" : "can stop", "status --can-stop n3");
         if (isHost) {
             try (RaftClient client = RaftClient.connect(clients.get(0))) {
@@ -139,9 +140,10 @@ class CanStopIT {
                 .stateMachine(new Counter())
                 .start());
 
-        for (String command : List.of("status", "status --can-stop n2", "member list")) {
+        for (String command :
+                List.of("status", "status --can-stop n2", "member list", "member replace n3 n4 localhost:1")) {
             Tool tool = Tool.run((Object[]) (command + " --server=" + http.get(0)).split(" ", -1));
-            assertThat(tool.output()).contains("ask another").doesNotContain("no healthy majority");
+            assertThat(tool.output()).contains("ask another").doesNotContain("no healthy majority", "HOLDS BACK");
             assertThat(tool.exitCode()).isOne();
         }
         String all = "--client=n1=%s,n2=%s,n3=%s".formatted(clients.get(0), clients.get(1), clients.get(2));

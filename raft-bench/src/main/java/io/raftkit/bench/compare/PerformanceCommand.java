@@ -24,8 +24,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "performance",
         description = {
-            "Measures all figures of docs/reference/PERFORMANCE.md in 45 minutes, and writes that page, its chart and the"
-                    + " figures of README.md. Goes on where an earlier run has stopped.",
+            "Measures all figures of docs/reference/PERFORMANCE.md in 45 minutes, and writes that page, its chart"
+                    + " and the figures of README.md. Goes on where an earlier run has stopped.",
             "raft-bench/performance builds what it needs, and starts it."
         })
 public final class PerformanceCommand implements Callable<Integer> {

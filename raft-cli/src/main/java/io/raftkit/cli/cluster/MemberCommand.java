@@ -38,6 +38,9 @@ public final class MemberCommand {
 
     static final String COMMITTING = "waiting until a majority has committed the change of members";
 
+    static final String NO_MEMBERS =
+            "this server knows no members, because it is new or has lost its data: ask another";
+
     private static final int POLL_MILLIS = 200;
 
     @Command(
@@ -50,7 +53,7 @@ public final class MemberCommand {
             members = cluster.members();
         }
         if (members.members().isEmpty()) {
-            throw new IOException("this server knows no members, because it is new or has lost its data: ask another");
+            throw new IOException(NO_MEMBERS);
         }
         Table table = new Table("NODE", "ADDRESS", "SUFFRAGE", "LEADER");
         for (Member member : members.members()) {

@@ -111,6 +111,9 @@ final class Replacement {
      * finished replacement, so the message mentions both cases.
      */
     private IOException noMember(Members now) {
+        if (now.members().isEmpty()) {
+            return refusal(MemberCommand.NO_MEMBERS);
+        }
         return refusal("node " + old + " is not a member"
                 + now.find(member.id())
                         .filter(found -> MemberChanges.isSameAddress(found.address(), member.address()))

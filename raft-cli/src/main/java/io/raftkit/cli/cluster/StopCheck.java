@@ -48,7 +48,10 @@ final class StopCheck {
             if (!survey.hosts().containsKey(id) && !survey.silent().containsKey(id)) {
                 throw new IOException("host " + id + " is not known: see 'raftkit status'");
             }
-            lost.requireComplete(survey, "all groups must be checked before " + id + " stops");
+            String known = Verdict.objectionToStop(id, survey.verdicts(), name -> 0)
+                    .map(reason -> "do not stop " + id + ": " + reason + ". Besides, ")
+                    .orElse("");
+            lost.requireComplete(survey, known + "all groups must be checked before " + id + " stops");
             return survey.verdicts();
         });
     }

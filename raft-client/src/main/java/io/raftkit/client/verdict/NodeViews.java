@@ -107,6 +107,9 @@ public record NodeViews(Map<String, Map<?, ?>> views) {
     }
 
     public boolean isUpgrading() {
+        if (views.values().stream().allMatch(view -> text(view, "role").equals("newcomer"))) {
+            return false; // a server without data does not know the active version
+        }
         return newestVersion() > activeVersion() || views.values().stream().anyMatch(NodeViews::awaitsConfirmation);
     }
 

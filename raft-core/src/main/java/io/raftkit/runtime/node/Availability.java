@@ -204,7 +204,8 @@ public final class Availability {
         if (hasLostData) {
             return settings + " has lost its data and takes no part in its cluster: ask another node. Its directory"
                     + " must outlive the process. A leader re-adds it after a minute; stop no other member until then."
-                    + " If there is no leader, " + afterLostMajority();
+                    + " If no other member has a leader, even after you have started all of them, "
+                    + afterLostMajority();
         }
         if (isRemoved) {
             return settings + " was removed from its cluster: ask another node" + afterRemoval();
