@@ -17,7 +17,7 @@ jobs:
     container:
       image: debian:12 # the stages install Debian's packages
       options: --init # reaps the servers that tests kill
-    timeout-minutes: 90
+    timeout-minutes: ${{ matrix.stage == 'soak' && 300 || 90 }}
     strategy:
       fail-fast: false
       matrix:
