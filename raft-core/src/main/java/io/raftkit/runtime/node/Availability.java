@@ -221,6 +221,12 @@ public final class Availability {
         if (refused != null) {
             return settings + " may not join: " + refused;
         }
+        if (settings.joinAs() != null
+                && settings.others().isEmpty()
+                && settings.limits().isShared()) {
+            return settings + " has not been added yet to its group. If it is left from a failed move,"
+                    + " run 'raftkit host clean " + settings.self() + "'";
+        }
         if (settings.joinAs() == null && settings.members().size() == 1) {
             return settings
                     + " is new, and bootstraps a cluster unless its former cluster connects to it within a few seconds";

@@ -217,6 +217,8 @@ final class Operator {
             case NOT_A_MEMBER -> {
                 if (node.health().reason().contains(Extension.OLD_VERSION)) {
                     versions.upgrade(replica.id());
+                } else if (startsMachines && isStranded(replica, node)) {
+                    replica.group.clean(replica.id());
                 } else if (startsMachines
                         && swarm.world() instanceof ClusterWorld) { // with the present list of members
                     swarm.restart(replica.machine);
@@ -268,6 +270,16 @@ final class Operator {
         if (node.risks().toString().contains("resume when version")) {
             versions.continueRollout(replica.group);
         }
+    }
+
+    /**
+     * The target of a failed move deletes its replica once the group confirms that. It cannot ask if the only member has
+     * moved elsewhere meanwhile. In larger groups, the replica must disappear without help.
+     */
+    private static boolean isStranded(Replica replica, RaftNode node) {
+        return replica.group.members().size() == 1
+                && !replica.isMember()
+                && node.health().reason().contains("left from a failed move");
     }
 
     /** On hosts, their simulated owner does that. */

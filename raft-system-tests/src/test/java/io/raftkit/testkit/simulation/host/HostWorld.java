@@ -131,6 +131,14 @@ public final class HostWorld implements World {
         }
 
         @Override
+        public void clean(NodeId server) {
+            SimulatedHost host = replica(server).host();
+            if (host.isActive() && !machines.operator().isMoving(group)) {
+                host.remove(group.id());
+            }
+        }
+
+        @Override
         public List<NodeId> servers() {
             return List.copyOf(group.replicas().keySet());
         }

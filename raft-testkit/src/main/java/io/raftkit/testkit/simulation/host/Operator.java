@@ -95,11 +95,15 @@ final class Operator {
     /** Whether an operation on the members of a group may begin. One at a time leaves each group its majority. */
     boolean isFree(SimulatedGroup group) {
         return group.isSettled()
-                && transfers.stream().noneMatch(transfer -> transfer.isDrain || transfer.groups.contains(group))
+                && !isMoving(group)
                 && replaced.stream().noneMatch(replica -> replica.group() == group)
                 && deployment.hosts().stream()
                         .flatMap(host -> host.replicas().of(group.id()).stream())
                         .allMatch(replica -> replica.group() == group);
+    }
+
+    boolean isMoving(SimulatedGroup group) {
+        return transfers.stream().anyMatch(transfer -> transfer.isDrain || transfer.groups.contains(group));
     }
 
     /** A host that is down or paused keeps its old replica for a while. Such replicas must not be a majority. */
