@@ -50,7 +50,10 @@ final class LeaderQuiescence {
         appendedAt = server.now();
     }
 
-    /** Whether no entry or read is recent or pending, and all reachable followers are up to date and on hosts. */
+    /**
+     * Whether the leader may announce quiescence: no entry or read is recent or pending, and each reachable follower is
+     * up to date and runs on a host that sends heartbeats.
+     */
     boolean mayMark() {
         long idleTime = IDLE_HEARTBEATS * server.config.heartbeatInterval().toNanos();
         return server.quietness.isIdle()

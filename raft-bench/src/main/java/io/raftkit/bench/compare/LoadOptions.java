@@ -84,7 +84,7 @@ final class LoadOptions {
     @Option(names = "--out", paramLabel = "DIR", description = "Directory for results.json and results.html.")
     Path out = Path.of("target/bench-results");
 
-    /** Has the keys, the warm-up and the window; the rest are placeholders. */
+    /** A template scenario with the configured keys, warm-up and window. Its other fields are placeholders. */
     Scenario scenario() {
         if (keys < 1) {
             throw new UsageException("--keys must be at least 1, not " + keys);

@@ -65,7 +65,10 @@ final class RecoveryWatch {
                         >= list.members().size();
     }
 
-    /** A group may be restored at hosts that were not its members, and a balancer may lead to new servers. */
+    /**
+     * The servers to check for a recovery. Those are the members, or all known servers if a member lacks the group, which
+     * may have been restored elsewhere, or if a load balancer may lead to new servers.
+     */
     private List<GroupAttachment> candidates() {
         return list.isBalanced() || list.members().stream().anyMatch(each -> each.needs(Remedy.NO_GROUP))
                 ? list.all()

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 final class MoveCoordinator {
     private static final Logger LOG = LoggerFactory.getLogger(MoveCoordinator.class);
 
-    /** Election timeouts for which an order is remembered after its last use. */
+    /** How long an order to move a replica is kept after its last use, in election timeouts. */
     private static final int KEPT_TIMEOUTS = 60;
 
     /** A ticket that is never valid, so that asking for the target's progress cannot create a replica. */

@@ -77,7 +77,7 @@ final class UpgradeCheck {
         this.isEnabled = hasher.isSupported() && !schemas.declaredStates().isEmpty();
     }
 
-    /** Whether a comparison may be needed, now or later. From any thread. */
+    /** Whether states may still need comparing, because this node's version is not active yet. From any thread. */
     boolean isOpen() {
         return isEnabled && settings.levels().application() > activeVersion();
     }

@@ -10,7 +10,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parsed JSON, for either Jackson. An object may have a name twice: a tag {@code type}, and a field of that name.
+ * A JSON tree for Jackson 2 and 3. Keys may repeat: {@code type} can be both the tag of a subtype and a field.
  *
  * @param name its name in the enclosing object, or empty
  * @param text the literal text of a scalar

@@ -103,7 +103,7 @@ public final class Commands {
         OTHER_VALUE
     }
 
-    /** The previous state of the key, from the result of a {@link #compareAndSet}. */
+    /** Decodes what a {@link #compareAndSet} found: no value, the expected value, or another one. */
     public static Found found(Bytes result) {
         return switch (result.at(0)) {
             case ABSENT -> Found.ABSENT;

@@ -55,7 +55,7 @@ public final class MemberRoutes implements RequestHandler {
         return path.endsWith(READMIT);
     }
 
-    /** Answers a request whose path {@link #includes} names; the future never fails. */
+    /** Answers a request for a path that {@link #includes} accepts. A failure becomes an error response. */
     @Override
     public CompletableFuture<HttpResponse> route(HttpRequest request) {
         try {

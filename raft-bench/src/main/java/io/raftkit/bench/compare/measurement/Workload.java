@@ -28,7 +28,7 @@ public final class Workload {
 
     private static final long SEED = 1;
 
-    /** Commands for so many keys are created in advance. Those for the other keys are copies, made on demand. */
+    /** The most keys that get a prebuilt command. For further keys, a command is copied and its key replaced. */
     private static final int MAX_PREPARED = 100_000;
 
     private final byte[][] commands;

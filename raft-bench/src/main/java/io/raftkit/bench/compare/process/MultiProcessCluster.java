@@ -66,7 +66,7 @@ public final class MultiProcessCluster implements AutoCloseable {
                 events.add(new Event(process, line, System.nanoTime()));
             }
         } catch (IOException e) {
-            // The process was killed while it printed a line.
+            // Killing the process closes its output, so a failed read means that the process has ended.
         }
         events.add(new Event(process, ENDED, System.nanoTime()));
     }
