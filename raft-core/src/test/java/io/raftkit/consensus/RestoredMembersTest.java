@@ -2,7 +2,6 @@ package io.raftkit.consensus;
 
 import static io.raftkit.consensus.Given.configuration;
 import static io.raftkit.consensus.Given.send;
-import static io.raftkit.consensus.NewcomerTest.from;
 import static io.raftkit.consensus.TestCore.N2;
 import static io.raftkit.consensus.TestCore.N3;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,9 +22,9 @@ class RestoredMembersTest {
                 .compactedTo(3)
                 .snapshot("3@1", restored)
                 .start();
-        server.receives(N3, from("n3", ClusterId.NONE, 0, 0));
-        server.receives(N2, from("n2", cluster, 0, 0));
-        server.receives(N3, from("n3", cluster, 0, 0));
+        server.receives(N3, NewcomerTest.from("n3", ClusterId.NONE, 0, 0));
+        server.receives(N2, NewcomerTest.from("n2", cluster, 0, 0));
+        server.receives(N3, NewcomerTest.from("n3", cluster, 0, 0));
 
         assertThat(Given.messages(server.receives(N2, Given.heartbeat(3, "4@2", 4))))
                 .isEmpty();
