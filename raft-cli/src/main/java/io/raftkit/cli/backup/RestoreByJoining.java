@@ -73,7 +73,8 @@ final class RestoreByJoining {
                 if (!goal.isOnlyMissing()) { // old hosts cannot prove that the group came from this backup
                     throw RestoreGroups.exists(name);
                 }
-                incompleteness(existing.get(), hosts).ifPresent(incomplete::add);
+                incompleteness(existing.get(), hosts.isEmpty() ? goal.formerVoters(name) : hosts)
+                        .ifPresent(incomplete::add);
             } else if (hosts.isEmpty()) {
                 throw new IOException("nothing was changed, because group " + name + " needs other hosts than those in"
                         + " its backup: name --members among " + Deployment.names(deployment.answering())

@@ -233,7 +233,8 @@ public record RestoreGroups(
                 : former.voters().size();
     }
 
-    private List<NodeId> formerVoters(GroupId name) {
+    /** The sorted voters in the backup of a group. */
+    public List<NodeId> formerVoters(GroupId name) {
         return backup(name).metadata().configuration().voters().stream()
                 .sorted()
                 .toList();
