@@ -134,7 +134,7 @@ final class InitialStateComparison {
 
     /**
      * Resolves the doubtful followers by a survey's hashes. A leader does not pause writes to test whether its capture
-     * is repeatable; while that is unknown, captures count as different only if their lengths differ.
+     * is repeatable; while that is unknown, a follower whose capture differs but has the same length stays doubtful.
      */
     void surveyed(Evidence found, StateHasher hasher) {
         for (NodeId id : found.reports().keySet()) {
@@ -148,6 +148,9 @@ final class InitialStateComparison {
                     .orElse(ours.unordered().size() != theirs.unordered().size());
             if (ours.differsExactlyFrom(theirs) || (ours.differsInContentFrom(theirs) && isOfData)) {
                 differing.put(id, first);
+            } else if (ours.differsInContentFrom(theirs)
+                    && hasher.isRepeatable().isEmpty()) {
+                doubtful.put(id, first);
             } else {
                 differing.remove(id);
                 settled.add(id);

@@ -41,6 +41,7 @@ class FirstStatesTest {
     private final List<StateMachine> opened = new ArrayList<>();
 
     private int time = 8;
+    private int writesWhileStarting;
 
     @TempDir
     Path root;
@@ -114,6 +115,17 @@ class FirstStatesTest {
         start("n2", kind, List.of("ada 7"));
 
         assertThat(differences(first)).hasSize(1);
+    }
+
+    @Test
+    void otherValueIsNamedOnceTheWritesPause() {
+        RaftNode first = start("n1", Kind.HEAP, List.of("ada 5"));
+        writesWhileStarting = 100;
+        start("n2", Kind.HEAP, List.of("ada 7"));
+
+        cluster.pass(Duration.ofSeconds(30));
+
+        assertThat(differences(first)).anyMatch(risk -> risk.description().contains("began with different data"));
     }
 
     @ParameterizedTest
@@ -195,6 +207,10 @@ class FirstStatesTest {
                                 kind == Kind.SECOND_OF_TWO
                                         ? StateMachines.of("a", new Text()).and("b", machine)
                                         : machine));
+        for (int i = 0; i < writesWhileStarting; i++) {
+            var unused = cluster.node("n1").propose(Bytes.utf8("bob 1"));
+            cluster.pass(VirtualCluster.HEARTBEAT);
+        }
         cluster.await(() -> node.status().configuration().isVoter(node.id()));
         cluster.pass(Duration.ofSeconds(3));
         return node;
