@@ -163,6 +163,21 @@ class ComparedStatesTest {
     }
 
     @Test
+    void aRewordedResultIsRolledOutWithoutAnAlarm() {
+        startAll((id, node) -> node);
+        run(2, 1);
+
+        for (String id : IDS) {
+            cluster.stop(id);
+            start(id, node -> node);
+            sumOf(id).word = "the balance is ";
+
+            assertThat(run(10, 1)).isEmpty();
+            assertThat(IDS).allMatch(each -> health(each).isReady());
+        }
+    }
+
+    @Test
     void threeDifferentResultsRaiseNoAlarmAndHideNoWrongState() {
         startAll((id, node) -> node);
         sums.forEach((id, sum) -> sum.word = id);

@@ -1,0 +1,105 @@
+package io.raftkit.typed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkit.spi.StateMachine;
+import io.raftkit.spi.StateMachine.ApplyContext;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Version 1 has a waiting list: a command, and a field of its declared state. */
+class RemovedFeatureTest extends Deployments {
+    sealed interface WithList {
+        record Buy() implements WithList {}
+
+        record Wait(List<String> names) implements WithList {}
+    }
+
+    sealed interface WithoutList {
+        record Buy() implements WithoutList {}
+    }
+
+    sealed interface Renamed {
+        record Purchase() implements Renamed {}
+
+        record Wait(List<String> names) implements Renamed {}
+    }
+
+    record Full(long sold, List<String> waiting) {}
+
+    record Reduced(long sold) {}
+
+    private static final Version<WithList> WITH_LIST = new Version<>(WithList.class, any -> 0);
+    private static final Version<WithoutList> WITHOUT_LIST = new Version<>(WithoutList.class, any -> 0);
+    private static final Version<Renamed> RENAMED = new Version<>(Renamed.class, any -> 0);
+
+    private static final class ShopWithList<C> extends DeclaredStateMachine<C, String, Long, Full> {
+        ShopWithList() {
+            super(new Full(0, List.of()));
+        }
+
+        @Override
+        public Long apply(ApplyContext context, C command) {
+            setState(
+                    command instanceof WithList.Wait wait
+                            ? new Full(state().sold(), wait.names())
+                            : new Full(state().sold() + 1, state().waiting()));
+            return state().sold();
+        }
+
+        @Override
+        public Long query(String any) {
+            return state().sold();
+        }
+    }
+
+    private static final class ShopWithoutList<C> extends DeclaredStateMachine<C, String, Long, Reduced> {
+        ShopWithoutList() {
+            super(new Reduced(0));
+        }
+
+        @Override
+        public Long apply(ApplyContext context, C command) {
+            setState(new Reduced(state().sold() + 1));
+            return state().sold();
+        }
+
+        @Override
+        public Long query(String any) {
+            return state().sold();
+        }
+    }
+
+    @Override
+    <C> StateMachine machine(String id, Version<C> version) {
+        return version.equals(WITHOUT_LIST)
+                ? version.protocol().stateMachine(new ShopWithoutList<C>())
+                : version.protocol().stateMachine(new ShopWithList<C>());
+    }
+
+    @Test
+    void removingTheCommandAndItsFieldStopsNoNode() {
+        startAll(WITH_LIST, 1);
+        propose("n1", WITH_LIST, new WithList.Wait(List.of("ann")));
+        propose("n1", WITH_LIST, new WithList.Wait(List.of()));
+        propose("n1", WITH_LIST, new WithList.Buy());
+
+        roll(WITHOUT_LIST, 2);
+
+        awaitVersion(2);
+        assertAllHave(1);
+    }
+
+    @Test
+    void aCommandThatOneNodeHasRenamedStillWorksUnderItsOldName() {
+        startAll(WITH_LIST, 1);
+        propose("n2", WITH_LIST, new WithList.Buy());
+
+        restart("n1", RENAMED, 2);
+        assertThat(propose("n2", WITH_LIST, new WithList.Buy())).isEqualTo(2);
+
+        cluster.stop("n1");
+        cluster.awaitLeaderOtherThan("n1");
+        assertThat(propose("n2", WITH_LIST, new WithList.Buy())).isEqualTo(3);
+    }
+}
