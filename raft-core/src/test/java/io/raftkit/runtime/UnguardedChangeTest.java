@@ -20,6 +20,7 @@ class UnguardedChangeTest {
     private static final Protocol<String, String, String> PROTOCOL = new Protocol<>(Codec.TEXT, Codec.TEXT, Codec.TEXT);
 
     private final VirtualCluster cluster = new VirtualCluster();
+    private boolean doResultsVary;
 
     @BeforeEach
     void startVersionOne() {
@@ -43,7 +44,7 @@ class UnguardedChangeTest {
                             public String apply(ApplyContext context, String command) {
                                 setState(state()
                                         + ((isGuarded ? context.applicationVersion() : version) >= 2 ? 11 : 10));
-                                return "sold by version " + version;
+                                return "sold by version " + version + (doResultsVary ? " at " + id : "");
                             }
 
                             @Override
@@ -115,6 +116,18 @@ class UnguardedChangeTest {
 
         deploy("n3", 1, true);
         assertHealthyAndEqual();
+    }
+
+    @Test
+    void resultsThatVaryHarmlesslyDoNotHideTheChange() {
+        doResultsVary = true;
+        sell(200);
+
+        deploy("n1", 2, false);
+        sell(50);
+
+        assertThat(cluster.node("n1").health().reason()).contains("context.applicationVersion() >= 2");
+        assertThat(List.of("n2", "n3")).allMatch(id -> cluster.node(id).health().isReady());
     }
 
     @Test

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -227,6 +228,50 @@ class ChangedLogicTest extends DepositVersions {
         cluster.await(() -> node.risks().stream().anyMatch(risk -> risk.kind() == Risk.Kind.REPLICAS_DIFFER));
 
         assertStopSavesNothing();
+    }
+
+    @Test
+    void resultsThatVaryHarmlesslyDoNotPreventTheCheckpoint() {
+        AtomicInteger started = new AtomicInteger();
+        wrapper = machine -> new ForwardingStateMachine(machine) {
+            private final Bytes ownResult = Bytes.utf8("process " + started.incrementAndGet());
+
+            @Override
+            public Bytes comparedPart(Bytes command, Bytes result) {
+                return ownResult;
+            }
+        };
+        startAll(ONCE, 1);
+        for (int i = 1; i <= 4_000; i++) {
+            cluster.get(cluster.leader().propose(Bytes.utf8("1")));
+            if (i % 200 == 0) {
+                cluster.pass(VirtualCluster.ELECTION_TIMEOUT);
+            }
+        }
+
+        ids.forEach(cluster::stop);
+
+        assertThat(ids).allMatch(id -> store(id).openCheckpoint().isPresent());
+        startAll(TWICE, 2);
+        assertAllHave(4_000);
+    }
+
+    @Test
+    void replayAfterTheCheckpointOfAnEvenEarlierVersionIsNotSealed() throws IOException {
+        beginAlone();
+        cluster.stop("n1");
+        byte[] ofFirstVersion = checkpoint();
+        startAll(ONCE, 2);
+        propose("n1", ONCE, "5");
+        cluster.stop("n1");
+        stores.clear(); // as if version 2 had crashed before the snapshot of its activation
+        store("n1").saveCheckpoint(target -> target.write(ofFirstVersion));
+
+        startAll(TWICE, 3);
+        assertAllHave(20);
+
+        restartAll(ONCE, 3);
+        assertAllHave(15);
     }
 
     /** In the incarnation, the header, the state and the checksum. */

@@ -237,7 +237,7 @@ public final class Applier {
         if (commitIndex >= checkpoint.usableIndex()) {
             hasTriedCheckpoint = true;
             restorer.restoreCheckpoint(guard.needsTrial()).ifPresent(restored -> {
-                guard.startsFromCheckpoint();
+                guard.startsFromCheckpoint(state.levels());
                 continueAfter(restored);
             });
             schedule();
@@ -467,7 +467,6 @@ public final class Applier {
     }
 
     private void continueAfter(Snapshot snapshot) {
-
         configurationIndex = snapshot.metadata().configurationIndex();
         lastTerm = snapshot.lastIncluded().term();
         lastTimestamp = snapshot.metadata().timestamp();

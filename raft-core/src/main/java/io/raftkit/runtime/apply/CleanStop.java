@@ -82,6 +82,10 @@ public final class CleanStop {
         }
     }
 
+    /**
+     * A mere suspicion is no objection, because results that vary harmlessly renew it all the time. Its marker survives
+     * the restart, so the saved state is still compared.
+     */
     private boolean isTrusted() {
         Configuration configuration = state.configuration();
         return applier.isBetweenEntries()
@@ -89,10 +93,11 @@ public final class CleanStop {
                 && configuration.levels().features() >= Levels.SHAPES
                 && !rollout.isAheadOf(configuration)
                 && condition.now().canSnapshot()
-                && condition.now().divergence() == null
+                && condition.report().isEmpty()
                 && !guard.hasReplayedWithoutSource();
     }
 
+    /** A stored checkpoint is not replaced: until a snapshot covers it, a restart of this version needs it. */
     private boolean isNeeded() {
         return durability.isStateOnDisk()
                 ? applier.lastCommand() > committer.committedIndex()

@@ -71,7 +71,10 @@ public final class ReplayGuard {
     private final int ownVersion;
 
     /** An earlier process may have applied the entries up to here. */
-    private long appliedBefore;
+    private final long appliedBefore;
+
+    /** The version whose checkpoint this process has restored; -1 if none. That version applied no later entry. */
+    private int checkpointVersion = -1;
 
     /** The entry that the last fetch was to replace; 0 if there was none. */
     private long fetchedFor;
@@ -136,8 +139,8 @@ public final class ReplayGuard {
         return peers.members().isEmpty() && peers.activeVersion() < ownVersion;
     }
 
-    void startsFromCheckpoint() {
-        appliedBefore = 0;
+    void startsFromCheckpoint(Levels levels) {
+        checkpointVersion = levels.application();
     }
 
     /**
@@ -219,8 +222,8 @@ public final class ReplayGuard {
 
     private boolean wasAppliedByEarlierVersion(LogEntry entry, Levels levels) {
         Declaration ranThen = state.declarations().members().get(settings.self());
-        return entry.index() <= appliedBefore
-                && Math.max(levels.application(), ranThen == null ? 0 : ranThen.version()) < ownVersion;
+        int version = Math.max(levels.application(), ranThen == null ? 0 : ranThen.version());
+        return entry.index() <= appliedBefore && version > checkpointVersion && version < ownVersion;
     }
 
     private boolean isNewMember() {

@@ -243,9 +243,9 @@ public final class ReplicaComparison {
             return;
         }
         Runnable conclude = () -> execute(() -> {
+            upgrade.surveyed(found); // first: it can prove a difference that the suspicion would leave undecided
             suspicion.surveyed(found);
             firstStates.surveyed(found, hasher);
-            upgrade.surveyed(found);
             stepAfter(HEARTBEATS_PER_ROUND);
         });
         boolean mayBeOutvoted = suspicion.dependsOnRepeatable(found);

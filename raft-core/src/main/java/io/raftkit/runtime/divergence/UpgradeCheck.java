@@ -97,7 +97,7 @@ final class UpgradeCheck {
         if (!isOpen()
                 || active == null
                 || !rollout.hasCaughtUp()
-                || condition.now().divergence() != null) {
+                || condition.now().isOutvoted()) {
             return false;
         }
         List<NodeId> notUpgraded = peers.members().stream()
@@ -149,8 +149,11 @@ final class UpgradeCheck {
             LOG.warn("{}: {}. {}", settings, what, cause);
             end();
         } else {
+            Divergence open = condition.now().divergence(); // its first entry decides which members are witnesses
+            long first =
+                    open == null ? index : Math.min(index, open.difference().firstIndex());
             condition.differs(new Divergence(
-                    new ReplicaDifference(settings.self(), index, index, what),
+                    new ReplicaDifference(settings.self(), first, index, what),
                     Divergence.Verdict.WRONG,
                     majority,
                     cause));

@@ -51,7 +51,8 @@ final class ThirdRelease extends Feature {
         boolean rulesApply = isCorrect(group)
                 && savesState
                 && group.levels().features() >= Levels.SHAPES
-                && !swarm.has(FeatureKind.VARYING_RESULTS);
+                && !(swarm.has(FeatureKind.VARYING_RESULTS)
+                        && (application.isOnDisk || swarm.has(FeatureKind.TIMESTAMPED_CAPTURES)));
 
         application.latest = 3;
         application.logic = logic;
