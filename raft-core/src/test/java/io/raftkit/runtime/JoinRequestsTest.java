@@ -191,6 +191,7 @@ class JoinRequestsTest {
         restart(lost, "wrong");
         cluster.pass(Duration.ofSeconds(5));
         assertThat(cluster.node(lost).status().role()).isEqualTo(ServerRole.NEWCOMER);
+        assertThat(cluster.node(lost).health().reason()).contains("has lost its data", "it needs the password");
         cluster.stop(lost);
         restart(lost, "right");
 

@@ -201,11 +201,13 @@ public final class Availability {
         if (supersession != null) {
             return supersession;
         }
+        String refused = refusal;
         if (hasLostData) {
             return settings + " has lost its data and takes no part in its cluster: ask another node. Its directory"
                     + " must outlive the process. A leader re-adds it after a minute; stop no other member until then."
                     + " If no other member has a leader, even after you have started all of them, "
-                    + afterLostMajority();
+                    + afterLostMajority()
+                    + (refused == null ? "" : ". Its request to be re-added was refused: " + refused);
         }
         if (isRemoved) {
             return settings + " was removed from its cluster: ask another node" + afterRemoval();
@@ -217,7 +219,6 @@ public final class Availability {
         if (role != ServerRole.NEWCOMER) {
             return null;
         }
-        String refused = refusal;
         if (refused != null) {
             return settings + " may not join: " + refused;
         }

@@ -208,6 +208,8 @@ final class Operator {
             case LOST_DATA -> {
                 if (node.health().reason().contains("runs on an outdated disk")) {
                     replica.group.empty(replica.id());
+                } else if (node.health().reason().contains(Extension.OLD_VERSION)) {
+                    versions.upgrade(replica.id());
                 } else if (startsMachines && replica.group.configuration().isEmpty()) {
                     swarm.restart(replica.machine); // it may list outdated addresses
                 } else {
@@ -250,7 +252,11 @@ final class Operator {
         switch (risk) {
             case SNAPSHOTS_FAIL -> {
                 continueRolloutIfAdvised(replica, node);
-                var unused = node.snapshot();
+                if (node.risks()
+                        .toString()
+                        .contains("raftkit snapshot take")) { // not for a transfer, which it restarts
+                    var unused = node.snapshot();
+                }
             }
             case DAMAGE -> {
                 continueRolloutIfAdvised(replica, node);
