@@ -10,6 +10,7 @@ import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.RaftConfig;
 import io.raftkit.model.Risk;
 import io.raftkit.recovery.Survivor;
 import io.raftkit.spi.ForwardingStateMachine;
@@ -22,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiPredicate;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,13 +39,14 @@ class ChangedLogicTest extends DepositVersions {
     private final Map<String, MemorySnapshotStore> stores = new HashMap<>();
     private UnaryOperator<RaftNodeBuilder> further = builder -> builder;
     private UnaryOperator<StateMachine> wrapper = machine -> machine;
+    private BiPredicate<String, Message> isLost = (sender, message) -> false;
     private int stateRequests;
 
     @Override
     RaftNode start(String id, Version<?> version, int declared) {
         settings = builder -> further.apply(builder.snapshots(store(id)).transport(cluster.losing(id, message -> {
             stateRequests += message instanceof Message.RequestState ? 1 : 0;
-            return false;
+            return isLost.test(id, message);
         })));
         return super.start(id, version, declared);
     }
@@ -350,6 +353,35 @@ class ChangedLogicTest extends DepositVersions {
 
         assertAllHave(10);
         assertThat(balance("n4")).isEqualTo(10);
+    }
+
+    @Test
+    void newMemberWaitsForTheSnapshotWhileItsLogCatchesUpSlowly() {
+        further = builder -> builder.config(RaftConfig.builder()
+                .maxCommandBytes(100)
+                .maxBatchBytes(100)
+                .maxInFlightBytes(100)
+                .build());
+        startAll(ONCE, 1);
+        for (int i = 0; i < 600; i++) {
+            cluster.get(cluster.leader().propose(Bytes.utf8("1")));
+        }
+        roll(TWICE, 2);
+        AtomicInteger responsesLeft = new AtomicInteger();
+        isLost = (sender, message) -> sender.equals("n4")
+                && message instanceof Message.AppendEntriesResponse
+                && responsesLeft.decrementAndGet() < 0;
+
+        RaftNode joining = start("n4", TWICE, 2);
+        for (int i = 0; i < 25; i++) {
+            responsesLeft.set(5);
+            cluster.pass(Duration.ofSeconds(1));
+        }
+        assertThat(joining.status().commitIndex()).isBetween(10L, 599L);
+        isLost = (sender, message) -> false;
+
+        cluster.await(() -> joining.health().isReady());
+        assertThat(balance("n4")).isEqualTo(600);
     }
 
     @ParameterizedTest

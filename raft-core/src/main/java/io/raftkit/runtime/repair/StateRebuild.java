@@ -129,8 +129,8 @@ public final class StateRebuild {
                 condition.now().isOutvoted() || !condition.now().majority().isEmpty();
         if (!isUnderWay && source == null && !isMarked && condition.now().damage() == null) {
             throw new InvalidRequestException("no majority is known that has outvoted " + settings
-                    + ". If it reports no difference, it needs no rebuild. To replace its"
-                    + " state anyway, name a member whose state is right (--from)");
+                    + ". A restart may have repaired it already: see 'raftkit status'. If its state is wrong"
+                    + " nevertheless, name a member whose state is right (--from)");
         }
         waiting.add(answer);
         begin(source);
@@ -229,6 +229,7 @@ public final class StateRebuild {
         /** The entry that the snapshot must contain; 0 until applying is paused. */
         private long minIndex;
 
+        private long committedAtLastOffer;
         private boolean isAsking = true;
         private boolean isReceived;
         private boolean acceptsStored;
@@ -284,7 +285,7 @@ public final class StateRebuild {
                 progressed();
             } else if (from.equals(source)) {
                 silentTimeouts = MAX_SILENT_TIMEOUTS;
-                if (snapshot == null || applier.isWritingSnapshot()) {
+                if (snapshot == null || applier.isWritingSnapshot() || isLogApproaching(snapshot)) {
                     if (apply.nanoTime() - chosenAt < MAX_WRITING_TIME.toNanos()) {
                         progressed();
                     }
@@ -292,6 +293,13 @@ public final class StateRebuild {
                     receiver.onOffer(from, snapshot, minIndex, this);
                 }
             }
+        }
+
+        /** A snapshot is fetched only once the log has reached it, which takes long on a new member. */
+        private boolean isLogApproaching(Snapshot snapshot) {
+            long before = committedAtLastOffer;
+            committedAtLastOffer = applier.commitIndex();
+            return before < committedAtLastOffer && committedAtLastOffer < snapshot.index();
         }
 
         @Override
