@@ -222,6 +222,10 @@ public final class RecoverCommand implements Callable<Integer> {
     }
 
     private static void requireLostMajority(Evidence best, List<StoppedServer> others) {
+        if (best.configuration().voters().isEmpty()) {
+            throw new BadInputException("there is nothing to recover: node " + best.node()
+                    + " has never joined a cluster. Name the directory of a surviving member with --data");
+        }
         List<Evidence> all = new ArrayList<>(List.of(best));
         for (StoppedServer other : others) {
             ClusterId cluster = other.evidence().configuration().clusterId();

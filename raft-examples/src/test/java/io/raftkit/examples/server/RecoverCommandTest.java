@@ -79,6 +79,14 @@ class RecoverCommandTest {
     }
 
     @Test
+    void aServerThatNeverJoinedIsNoSurvivor() {
+        Path fourth = directory.resolve("data-4");
+        StoppedServer.writeEmpty(fourth, 4);
+        assertThat(run("--data", fourth.toString(), "--yes")).isEqualTo(1);
+        assertThat(errors.toString()).contains("node 4 has never joined a cluster");
+    }
+
+    @Test
     void dataOfAnotherClusterIsNotMixedIn() {
         Path other = directory.resolve("other");
         StoppedServer.write(other, 2, 8, 5);

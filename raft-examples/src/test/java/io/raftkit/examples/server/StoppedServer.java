@@ -22,25 +22,37 @@ import io.raftkit.storage.mapdb.MapDbLogStore;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** The data of a server that was stopped, written without running it. */
 final class StoppedServer {
     private StoppedServer() {}
 
+    /** The empty log of a server that was started to join a cluster, but was never added. */
+    static void writeEmpty(Path data, int id) {
+        open(data, id, log -> {});
+    }
+
     /** A log of a cluster of three: its configuration, then a write of {@code k<index>} in each entry of term 2. */
     static void write(Path data, int id, long cluster, int lastIndex) {
-        try (ServerDirectory directory = ServerDirectory.open(data, NodeId.of(Integer.toString(id)), false);
-                ThreadEventLoops loops = new ThreadEventLoops();
-                LogStore log = MapDbLogStore.open(directory.log())) {
-            directory.claimFor(KeyValueStore.class.getName(), "", "");
-            log.recover(new LogStore.Context(GroupId.DEFAULT, NodeId.of(Integer.toString(id)), loops.open("disk")));
+        open(data, id, log -> {
             write(log, LogWrite.NO_TRUNCATION, first(cluster));
             for (int index = 2; index <= lastIndex; index++) {
                 write(log, LogWrite.NO_TRUNCATION, set(index, "v" + index));
             }
             // Another leader has replaced the last entry.
             write(log, lastIndex - 1L, set(lastIndex, "replaced"));
+        });
+    }
+
+    private static void open(Path data, int id, Consumer<LogStore> action) {
+        try (ServerDirectory directory = ServerDirectory.open(data, NodeId.of(Integer.toString(id)), false);
+                ThreadEventLoops loops = new ThreadEventLoops();
+                LogStore log = MapDbLogStore.open(directory.log())) {
+            directory.claimFor(KeyValueStore.class.getName(), "", "");
+            log.recover(new LogStore.Context(GroupId.DEFAULT, NodeId.of(Integer.toString(id)), loops.open("disk")));
+            action.accept(log);
         }
     }
 
