@@ -52,8 +52,8 @@ final class RiskSummary {
                 .sorted()
                 .map(kind -> "  Note: "
                         + (kind == Risk.Kind.VERSION_HELD
-                                ? "a member keeps a newer version from becoming active"
-                                : "the setup is unsafe for production")
+                                ? "a newer version waits for a member's upgrade, a setting or 'raftkit version confirm'"
+                                : "the setup of a server needs attention")
                         + " (" + kind.label() + ": see --json)")
                 .collect(Collectors.joining());
     }

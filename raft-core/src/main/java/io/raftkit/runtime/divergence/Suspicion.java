@@ -219,7 +219,8 @@ final class Suspicion {
             checksums.ignoreUpTo(found.own().index());
             pause = survey.nextPause(pause);
             pausedUntil = clock.nanoTime() + pause;
-            clear("the states are equal at entry " + found.own().index());
+            clear("a majority of the voters has the same state at entry "
+                    + found.own().index());
             return;
         }
         List<NodeId> exactly = found.againstDeclaredState(this::counts);

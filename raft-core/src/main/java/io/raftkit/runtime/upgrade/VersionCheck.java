@@ -57,7 +57,8 @@ public final class VersionCheck {
         if (inUse > own) {
             lifecycle.fail(new InvalidRequestException("all members have declared version " + inUse
                     + " of the application, and this node declares " + own + ": start it with the later version."
-                    + " If that has only added a state machine, you can go back with applicationVersion(" + inUse
+                    + " Only if that version did nothing but add a state machine, this build may run as"
+                    + " applicationVersion(" + inUse
                     + ") (in the Spring Boot starter: raftkit.coordination.settings.application-version=" + inUse
                     + ")"));
         }
