@@ -195,16 +195,16 @@ public final class HealthCheck {
 
     /** Why this node takes no part in its cluster; null if it does. */
     private @Nullable Problem exclusion(NodeStatus status) {
+        String stale = staleDisk.exclusion(status); // first: such a node cannot learn that it was added again
+        if (stale != null) {
+            return new Problem(Cause.LOST_DATA, true, stale);
+        }
         String exclusion = availability.exclusion();
         if (exclusion != null) {
             Cause cause = availability.hasLostData()
                     ? Cause.LOST_DATA
                     : availability.isRemoved() ? Cause.REMOVED : Cause.NOT_A_MEMBER;
             return new Problem(cause, true, exclusion);
-        }
-        String stale = staleDisk.exclusion(status);
-        if (stale != null) {
-            return new Problem(Cause.LOST_DATA, true, stale);
         }
         String refusal = installer.refusal(status);
         return refusal == null ? null : new Problem(Cause.BEHIND, true, refusal);

@@ -11,9 +11,12 @@ import io.raftkit.damage.FileTree;
 import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
+import io.raftkit.model.Incarnation;
+import io.raftkit.model.Member;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Risk;
+import io.raftkit.model.Suffrage;
 import io.raftkit.snapshot.SnapshotArchive;
 import io.raftkit.spi.SnapshotStream;
 import io.raftkit.storage.mapdb.MapDbSharedLog;
@@ -24,6 +27,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -103,6 +107,29 @@ class WrongDiskTest {
             nodes.start("n3");
             nodes.cluster.pass(Duration.ofSeconds(80));
             assertThat(nodes.read("n3")).isEqualTo("VALUE");
+        }
+    }
+
+    @Test
+    void aRemovedNodeThatIsAddedAgainWithAnotherDiskCountsAsLost() {
+        try (VirtualCluster cluster = VirtualCluster.of("n1", "n2", "n3")) {
+            cluster.awaitLeaderOtherThan("none");
+            RaftNode stale = cluster.node(cluster.follower("n1", "n2", "n3"));
+            Member ofOtherDisk = cluster.leader()
+                    .status()
+                    .configuration()
+                    .member(stale.id())
+                    .orElseThrow()
+                    .with(Suffrage.LEARNER)
+                    .with(new Incarnation(new UUID(9, 9)));
+            cluster.get(cluster.leader().administration().changeMembers(members -> members.without(stale.id())));
+            cluster.await(() -> stale.health().cause() == NodeHealth.Cause.REMOVED);
+
+            cluster.get(cluster.leader().administration().changeMembers(members -> members.with(ofOtherDisk)));
+            cluster.pass(Duration.ofSeconds(10));
+
+            assertThat(stale.health().cause()).isEqualTo(NodeHealth.Cause.LOST_DATA);
+            assertThat(stale.health().reason()).contains("outdated disk", "empty directories");
         }
     }
 

@@ -149,7 +149,11 @@ final class ClusterWorld implements World, Group, Observer {
 
     @Override
     public boolean empty(NodeId server) {
-        if (!cluster.faultBudget().canLoseDisk(server)) {
+        boolean isOutdated = configuration()
+                .filter(committed -> committed.concerns(server))
+                .filter(committed -> !committed.isOf(server, disk(server).incarnation()))
+                .isPresent();
+        if (!isOutdated && !cluster.faultBudget().canLoseDisk(server)) {
             return false;
         }
         cluster.wipe(server);
