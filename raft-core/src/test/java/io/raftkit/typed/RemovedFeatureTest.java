@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Version 1 has a waiting list: a command, and a field of its declared state. */
 class RemovedFeatureTest extends Deployments {
@@ -77,8 +80,11 @@ class RemovedFeatureTest extends Deployments {
                 : version.protocol().stateMachine(new ShopWithList<C>());
     }
 
-    @Test
-    void removingTheCommandAndItsFieldStopsNoNode() {
+    /** Without a checkpoint, the last node needs a stored snapshot, because the upgraded ones take none. */
+    @ParameterizedTest
+    @ValueSource(ints = {15, 0})
+    void removingTheCommandAndItsFieldStopsNoNode(int checkpointSeconds) {
+        settings = builder -> builder.checkpointTimeout(Duration.ofSeconds(checkpointSeconds));
         startAll(WITH_LIST, 1);
         propose("n1", WITH_LIST, new WithList.Wait(List.of("ann")));
         propose("n1", WITH_LIST, new WithList.Wait(List.of()));

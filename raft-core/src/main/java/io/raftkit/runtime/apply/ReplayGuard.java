@@ -185,7 +185,7 @@ public final class ReplayGuard {
                 return new Apply(preceding);
             }
             if (hasSources() && fetchedFor != entry.index()) {
-                return fetch(entry, loss.reason(), loss.forbidsReplay() || isNewMember());
+                return fetch(entry, loss.reason(), loss.forbidsReplay() || isNewMember(), true);
             }
             if (loss.forbidsReplay() || (isNewMember() && usesSnapshots)) {
                 return stop(entry, loss.reason());
@@ -203,7 +203,7 @@ public final class ReplayGuard {
         if (isOld || wasAppliedByEarlierVersion(entry, levels)) {
             if ((isOld || loss != null) && hasSources() && (fetchedFor == 0 || hasFetched()) && areSnapshotsUsable()) {
                 String reason = "version " + levels.application() + " has applied it";
-                return preceding > 0 ? new Apply(preceding) : fetch(entry, reason, false);
+                return preceding > 0 ? new Apply(preceding) : fetch(entry, reason, false, rollout.isJoining());
             }
             noteReplay(entry, levels);
         }
@@ -253,11 +253,11 @@ public final class ReplayGuard {
         return entry.type() == EntryType.COMMAND ? entry.payload() : null;
     }
 
-    private Fetch fetch(LogEntry entry, String reason, boolean isRequired) {
+    private Fetch fetch(LogEntry entry, String reason, boolean isRequired, boolean mayUseStored) {
         LOG.info("{} fetches a snapshot instead of applying entry {}: {}", settings, entry.id(), reason);
         fetchedFor = entry.index();
         // If this node cannot take a snapshot now, the others may not either, and can offer only stored snapshots.
-        return new Fetch(isRequired, rollout.isJoining() && state.objectionToSnapshot() != null);
+        return new Fetch(isRequired, mayUseStored && state.objectionToSnapshot() != null);
     }
 
     private Stop stop(LogEntry entry, String reason) {
