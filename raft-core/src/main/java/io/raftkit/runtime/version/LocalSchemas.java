@@ -121,7 +121,8 @@ public final class LocalSchemas {
                 : "version " + declaration.version() + " drops " + String.join(" and ", lost)
                         + " from the state, which a rollback to version " + inForce.version() + " may need."
                         + " Snapshots and backups resume when version " + declaration.version() + " comes into force,"
-                        + " or at once if @JsonIgnoreProperties on the record allows dropping the values";
+                        + " or at once if @JsonIgnoreProperties on the record allows dropping the values."
+                        + " If another member needs a snapshot first, roll this node back meanwhile";
     }
 
     /** The differences of one kind between the declared states and recorded ones. */

@@ -3,6 +3,7 @@ package io.raftkit.system.swarm;
 import io.raftkit.RaftNode;
 import io.raftkit.model.Risk;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** What the {@link Operator} does when replicas are reported to differ: "Replicas differ" in OPERATIONS.md. */
 final class DivergenceRepair {
@@ -118,10 +119,24 @@ final class DivergenceRepair {
         swarm.world().note("the operator compares the data, and chooses that of " + source);
         for (Replica member : members) {
             member.node().ifPresent(other -> {
-                var unused = member.isCorrect() || !source.isCorrect()
-                        ? other.acceptState()
-                        : other.rebuildState(source.id()).thenRun(() -> swarm.coverage.add(FeatureKind.DIVERGENCE));
+                var unused =
+                        member.isCorrect() || !source.isCorrect() ? other.acceptState() : rebuildFrom(source, other);
             });
         }
+    }
+
+    /** A rebuild that fails advises a snapshot at its source. */
+    private CompletableFuture<Long> rebuildFrom(Replica source, RaftNode wrong) {
+        return wrong.rebuildState(source.id()).whenComplete((index, failure) -> {
+            if (failure == null) {
+                swarm.coverage.add(FeatureKind.DIVERGENCE);
+            } else if (failure.toString().contains("raftkit snapshot take")) {
+                swarm.later(
+                        0,
+                        () -> source.node().ifPresent(node -> {
+                            var unused = swarm.operator.versions.takeSnapshot(source.group, node);
+                        }));
+            }
+        });
     }
 }

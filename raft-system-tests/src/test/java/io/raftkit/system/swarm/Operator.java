@@ -264,7 +264,8 @@ final class Operator {
             }
             case REPLICAS_DIFFER -> differences.follow(replica, node, age);
             case STATE_IN_DOUBT -> {
-                var unused = node.snapshot().thenRun(() -> swarm.later(0, () -> swarm.restart(replica.machine)));
+                var unused = versions.takeSnapshot(replica.group, node)
+                        .thenRun(() -> swarm.later(0, () -> swarm.restart(replica.machine)));
             }
             case UPGRADE_STUCK -> versions.continueRollout(replica.group);
             // Machines that are down are started anyway, and the others end by themselves or are no alarms.
@@ -273,7 +274,12 @@ final class Operator {
     }
 
     private void continueRolloutIfAdvised(Replica replica, RaftNode node) {
-        if (node.risks().toString().contains("resume when version")) {
+        if (!node.risks().toString().contains(VersionRepair.PAUSED_SNAPSHOTS)) {
+            return;
+        }
+        if (node.status().isLeader() && versions.isDeadlocked(replica.group)) {
+            versions.install(replica.id(), swarm.application.latest - 1);
+        } else {
             versions.continueRollout(replica.group);
         }
     }

@@ -2,7 +2,9 @@ package io.raftkit.system.swarm;
 
 import io.raftkit.RaftNode;
 import io.raftkit.model.Member;
+import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.Snapshot;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -10,6 +12,9 @@ import java.util.stream.Stream;
 
 /** What the {@link Operator} does when a node asks for another version, or for the end of a rollout. */
 final class VersionRepair {
+    /** A part of each message that says that snapshots wait for the activation of a version. */
+    static final String PAUSED_SNAPSHOTS = "resume when version";
+
     private final Swarm swarm;
     private final Set<Group> confirmed = new HashSet<>();
 
@@ -35,6 +40,26 @@ final class VersionRepair {
                 .filter(member -> swarm.application.releaseOn(member) < swarm.application.latest)
                 .findFirst()
                 .ifPresentOrElse(this::upgrade, () -> group.leader().ifPresent(leader -> confirm(group, leader)));
+    }
+
+    /** Whether all members run the new version, but one cannot declare it without the snapshot that waits for it. */
+    boolean isDeadlocked(Group group) {
+        return !swarm.hasFaults()
+                && swarm.members(group).stream()
+                        .allMatch(member -> swarm.application.releaseOn(member.id()) == swarm.application.latest)
+                && swarm.members(group).stream()
+                        .flatMap(member -> member.node().stream())
+                        .anyMatch(node ->
+                                node.health().cause() == NodeHealth.Cause.BEHIND || DivergenceRepair.isOutvoted(node));
+    }
+
+    /** Takes a snapshot. If an unfinished rollout has paused snapshots, continues the rollout, as the refusal advises. */
+    CompletableFuture<Snapshot> takeSnapshot(Group group, RaftNode node) {
+        return node.snapshot().whenComplete((taken, failure) -> {
+            if (String.valueOf(failure).contains(PAUSED_SNAPSHOTS)) {
+                swarm.later(0, () -> continueRollout(group));
+            }
+        });
     }
 
     /** Takes snapshots first, so that version 2 need not read the commands that it has removed. */
