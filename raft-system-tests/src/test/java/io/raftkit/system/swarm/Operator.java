@@ -81,6 +81,11 @@ final class Operator {
         acts = false;
     }
 
+    /** An alarm about a member that was down or cut off can end only from now on. */
+    void afterRepairs() {
+        differences.afterFaults();
+    }
+
     /** Follows the advice until all members of all groups are healthy. */
     void makeHealthy() {
         acts = true;

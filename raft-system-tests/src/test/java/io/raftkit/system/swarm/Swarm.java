@@ -142,6 +142,7 @@ public final class Swarm implements Extension {
         if (world instanceof ClusterWorld standalone) { // the liveness phase may have left a minority broken
             standalone.cluster.network().repairLinks();
             standalone.cluster.endFaults();
+            operator.afterRepairs();
         }
         operator.makeHealthy();
         for (Feature feature : features.values()) {
