@@ -122,7 +122,7 @@ public final class Held implements AutoCloseable {
         isOfTask = true;
     }
 
-    /** How long the holder may take to stop after a loss. */
+    /** How long the holder may take to stop its work after it has lost the lock. */
     private Duration stopTimeout() {
         Duration session = connection.sessionTimeout();
         return isOfTask || session.compareTo(MAX_STOP_TIMEOUT) < 0 ? session : MAX_STOP_TIMEOUT;

@@ -118,9 +118,9 @@ public final class NamedMachine implements RiskSource {
     }
 
     /**
-     * Resets a state machine that is not active yet. Below {@link Levels#REVISED_RULES}, it is notified of ended
-     * sessions anyway. Each server replays a different number of those entries, depending on its snapshot, so the
-     * states would diverge without the reset.
+     * Resets this state machine if it is not active yet. At feature levels below {@link Levels#REVISED_RULES}, even an
+     * inactive state machine is notified when a session ends, which may change its state. The number of notifications
+     * that a server replays depends on its snapshot, so the replicas would diverge without the reset.
      */
     public void resetUnlessInForce(int applicationVersion) {
         if (isChanged && initial != null && applicationVersion < since) {

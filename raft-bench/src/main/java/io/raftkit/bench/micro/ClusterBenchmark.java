@@ -151,7 +151,8 @@ public class ClusterBenchmark extends DiskSuite {
         if (!List.of(log, snapshots, transport, state).equals(List.of("mapdb", "file", "netty", "counter"))
                 || !Set.of("write", "linearizable", "mixed").contains(operation)) {
             throw new IllegalArgumentException(
-                    "a server takes no other adapters, and only the operations write, linearizable and mixed");
+                    "server=" + server + " needs the default log, snapshots, transport and state,"
+                            + " and operation=write, linearizable or mixed");
         }
         var setup = new io.raftkit.bench.compare.measurement.Setup(false, false, 0, false, false, 0, 0, clients);
         Scenario scenario = new Scenario(library.name(), operation, nodes, outstanding, 0, 0, value, keys, 0, 0, setup);

@@ -156,7 +156,12 @@ final class StateSurvey {
                 divergence == null ? null : divergence.toSend());
     }
 
-    /** Continues a survey of a state that contains {@code earliest}, and returns its result when it ends. */
+    /**
+     * Runs one step of the survey.
+     *
+     * @param earliest the log index that a member must have applied to take part
+     * @return the result if the survey has ended with one; otherwise empty
+     */
     Optional<Evidence> step(long earliest) {
         note(settings.self(), own(HashReport.NO_ANSWER));
         List<NodeId> caughtUp = heard.entrySet().stream()

@@ -107,7 +107,8 @@ public record ApplicationSpec(
             throw new BadInputException("hostRoutes(..), host(..) and the limits of a host need groups(..)");
         }
         if (given.has(Settings.ZONE)) {
-            throw new BadInputException("only a host has a zone: leave it out, or set groups(..)");
+            throw new BadInputException(
+                    "zone applies only to a server with several groups: remove it, or set groups(..)");
         }
         return new Lone(
                 given.find(Settings.NODE).orElse(given.node()),

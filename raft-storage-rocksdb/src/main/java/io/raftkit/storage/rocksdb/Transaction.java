@@ -29,7 +29,7 @@ final class Transaction {
         return merged;
     }
 
-    /** Puts a value, or deletes the key if that is null. */
+    /** Puts a value, or deletes the key if {@code value} is null. */
     void change(String family, Bytes key, @Nullable Bytes value) {
         Changes changes = families.get(family);
         if (changes == null) {

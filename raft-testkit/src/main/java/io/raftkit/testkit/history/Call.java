@@ -33,7 +33,8 @@ public record Call(
     public Call {
         if (!ACTION.matcher(action).matches()) {
             throw new IllegalArgumentException(
-                    "an action consists of lower-case letters, digits and hyphens, not \"" + action + '"');
+                    "an action must start with a lower-case letter, and contain only lower-case letters,"
+                            + " digits and hyphens, but is \"" + action + '"');
         }
         input = Values.of(input);
     }

@@ -167,7 +167,7 @@ public final class BatchFormat {
         }
         if (Stamp.sequence(source.slice(end), Stamp.BATCH, place.plus(end))
                 != head.chain().sequence()) {
-            throw new CorruptRecordException("its end stamp is missing");
+            throw new CorruptRecordException("the stamp at the end of a batch is missing or corrupt");
         }
         Batch batch = new Batch(head.after(), head.reset(), head.hardState(), entries);
         return new Link(batch, source.length(), head.previous(), head.chain());

@@ -67,7 +67,10 @@ public final class StateStore implements StoreBinary {
     private LongStream.Builder released = LongStream.builder();
     private long addedOutside;
 
-    /** Ids of outside values removed from the leaf being written. Released only if the leaf serializes successfully. */
+    /**
+     * The record ids of values that are stored outside their B-tree leaf, and were removed from the leaf being written.
+     * The records are released only if the leaf serializes successfully, because otherwise it still refers to them.
+     */
     private final List<Long> dropped = new ArrayList<>();
 
     private boolean isUnpacking;

@@ -236,7 +236,11 @@ public final class PageStore implements PageSource, Closeable {
                     }
                 }
             } catch (IOException e) { // if the disk is full, the next commit fails too, and the node waits
-                LOG.warn("changes to the state in {} stay on the heap: {}", directory, e.toString());
+                LOG.warn(
+                        "cannot write the uncommitted pages of the state in {}, so they stay on the heap: {}."
+                                + " Check the disk for free space and errors",
+                        directory,
+                        e.toString());
             }
         }
     }

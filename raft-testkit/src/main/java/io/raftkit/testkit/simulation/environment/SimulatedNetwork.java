@@ -136,7 +136,7 @@ public final class SimulatedNetwork {
         }
     }
 
-    /** Cuts a link for the rest of the run: a fault that began before and ends later does not restore it. */
+    /** Cuts a link until {@link #repairLinks} is called. The end of an earlier fault does not restore it. */
     public void breakLink(NodeId from, NodeId to) {
         cut(from, to);
         broken.add(new Link(from, to));
