@@ -224,7 +224,7 @@ public final class RecoverCommand implements Callable<Integer> {
     private static void requireLostMajority(Evidence best, List<StoppedServer> others) {
         if (best.configuration().voters().isEmpty()) {
             throw new BadInputException("there is nothing to recover: node " + best.node()
-                    + " has never joined a cluster. Name the directory of a surviving member with --data");
+                    + " has never joined a cluster, or has lost its data. Name a survivor with --data");
         }
         List<Evidence> all = new ArrayList<>(List.of(best));
         for (StoppedServer other : others) {

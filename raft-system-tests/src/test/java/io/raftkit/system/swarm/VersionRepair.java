@@ -53,7 +53,7 @@ final class VersionRepair {
                                 node.health().cause() == NodeHealth.Cause.BEHIND || DivergenceRepair.isOutvoted(node));
     }
 
-    /** Takes a snapshot. If an unfinished rollout has paused snapshots, continues the rollout, as the refusal advises. */
+    /** Takes a snapshot. If a rollout has paused snapshots, continues the rollout, as the refusal advises. */
     CompletableFuture<Snapshot> takeSnapshot(Group group, RaftNode node) {
         return node.snapshot().whenComplete((taken, failure) -> {
             if (String.valueOf(failure).contains(PAUSED_SNAPSHOTS)) {
