@@ -32,9 +32,8 @@ public record Call(
 
     public Call {
         if (!ACTION.matcher(action).matches()) {
-            throw new IllegalArgumentException(
-                    "an action must start with a lower-case letter, and contain only lower-case letters,"
-                            + " digits and hyphens, but is \"" + action + '"');
+            throw new IllegalArgumentException("an action must be a lower-case letter followed by lower-case letters,"
+                    + " digits and hyphens, not \"" + action + '"');
         }
         input = Values.of(input);
     }
