@@ -52,7 +52,7 @@ final class RiskSummary {
                 .sorted()
                 .map(kind -> "  Note: "
                         + (kind == Risk.Kind.VERSION_HELD
-                                ? "a newer version waits for a member's upgrade, a setting or 'raftkit version confirm'"
+                                ? "a member or a missing confirmation keeps a newer version from becoming active"
                                 : "the setup of a server needs attention")
                         + " (" + kind.label() + ": see --json)")
                 .collect(Collectors.joining());

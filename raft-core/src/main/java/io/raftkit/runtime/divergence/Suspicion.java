@@ -219,7 +219,7 @@ final class Suspicion {
             checksums.ignoreUpTo(found.own().index());
             pause = survey.nextPause(pause);
             pausedUntil = clock.nanoTime() + pause;
-            clear("a majority of the voters has the same state at entry "
+            clear("the states are equal on a majority of the voters at entry "
                     + found.own().index());
             return;
         }
