@@ -393,8 +393,15 @@ final class Leader extends Role {
     }
 
     @Override
+    @Nullable
+    ReadLease readLease() {
+        return lease.current();
+    }
+
+    @Override
     public Role onRead(Input.Read read) {
-        if (read.mayUseLease() && server.hasCommittedInItsTerm() && lease.isValid()) {
+        ReadLease held = read.mayUseLease() ? lease.current() : null;
+        if (held != null && held.isValidAt(server.clocks())) {
             announceCommitTo(read.requests());
             server.outbox.add(new Effect.ReadReady(read.requests(), server.commitIndex()));
         } else {

@@ -74,17 +74,18 @@ final class Lease {
     }
 
     /**
-     * Whether no other leader can have been elected yet. Only valid once an entry of this leader's term is committed.
+     * The lease, which may have expired; null if there is none. Before an entry of its own term is committed, a leader
+     * may not know the latest commit index, and so has none.
      */
-    boolean isValid() {
-        boolean isInForce = isWanted() && server.isConfigurationCommitted();
-        return isInForce && !isRevoked && !server.hasClockJumped() && lasts();
-    }
-
-    private boolean lasts() {
+    @Nullable
+    ReadLease current() {
+        boolean isActive = isWanted() && server.isConfigurationCommitted() && server.hasCommittedInItsTerm();
+        if (!isActive || isRevoked || server.hasClockJumped() || countsFrom == null) {
+            return null;
+        }
         double drift = server.config.maxClockDrift();
         double nanos = server.configuration().leaseMillis() * 1e6 * (1 - drift) / (1 + drift);
-        return countsFrom != null && server.clocks().nanosSince(countsFrom) < (long) nanos;
+        return new ReadLease(server.commitIndex(), countsFrom, (long) nanos, server.now());
     }
 
     /**

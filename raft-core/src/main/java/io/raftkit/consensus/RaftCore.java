@@ -306,6 +306,11 @@ public final class RaftCore {
         return role.isQuiet();
     }
 
+    /** The lease of this server after the latest step; null unless it leads and has one. */
+    public @Nullable ReadLease readLease() {
+        return role.readLease();
+    }
+
     /** The timestamp that a command would get now. Unlike a step, this does not wake a quiet group. */
     public long timeOfLog(ClockReading now) {
         return server.commandClock.millisAt(now);

@@ -47,6 +47,12 @@ abstract sealed class Role implements Input.Visitor<Role>, Message.Visitor<Role>
         return false;
     }
 
+    /** See {@link RaftCore#readLease}. */
+    @Nullable
+    ReadLease readLease() {
+        return null;
+    }
+
     /** Called before an input that may wake this server is handled, and before its term is compared. */
     void wakeFor(Input input) {}
 

@@ -226,7 +226,9 @@ final class RaftLoop implements Effect.Visitor {
     }
 
     private void step(Input input) {
-        for (Effect effect : core.step(input, raft.clocks())) {
+        List<Effect> effects = core.step(input, raft.clocks());
+        reads.useLease(core.readLease()); // before any effect becomes visible
+        for (Effect effect : effects) {
             effect.accept(this);
         }
     }

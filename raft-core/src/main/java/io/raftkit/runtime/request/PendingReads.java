@@ -1,6 +1,7 @@
 package io.raftkit.runtime.request;
 
 import io.raftkit.consensus.Message;
+import io.raftkit.consensus.ReadLease;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClockReading;
 import io.raftkit.model.NodeId;
@@ -29,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Queries of this node's clients. Each one first learns the index that the state must have applied: from the core
- * ({@code ReadReady}), from the leader in a message, or from the client itself. Then it waits on the apply loop until
- * that index is applied, and enters the {@link ReadQueue}.
+ * ({@code ReadReady}), from this node's {@link ReadLease}, from the leader in a message, or from the client itself. Then
+ * it waits on the apply loop until that index is applied, and enters the {@link ReadQueue}.
  *
  * <p>Reads that arrive before the core is stepped form one batch with one id, so that many reads cost one message.
  */
@@ -68,6 +69,9 @@ public final class PendingReads {
 
     /** This node's state contains every write acknowledged before this time. Written on the apply loop. */
     private volatile @Nullable ClockReading freshAsOf;
+
+    /** Null unless this node leads with a lease. Written on the raft loop. */
+    private volatile @Nullable ReadLease lease;
 
     @Inject
     PendingReads(
@@ -112,12 +116,32 @@ public final class PendingReads {
     CompletableFuture<Bytes> read(@Nullable Bytes query, boolean mayUseLease) {
         Read answer = new Read(query, isOwnThread);
         ReadBatch started = add(mayUseLease ? Source.LEASE : Source.QUORUM, 0, answer);
-        if (started != null) {
+        if (started != null && mayUseLease && lease != null) {
+            apply.execute(lifecycle.guard(() -> readByLease(seal(started))));
+        } else if (started != null) {
             inbox.offer(() -> seal(started), mayUseLease);
         } else if (!mayUseLease) {
             inbox.readJoined();
         }
         return answer;
+    }
+
+    /**
+     * Answers a batch without a step of the core, if the lease is valid. The lease must be read after the batch is
+     * sealed, so that its index covers every write that was acknowledged before any of the reads began.
+     */
+    private void readByLease(RequestId sealed) {
+        ReadLease held = lease;
+        if (held != null && held.isValidAt(raft.clocks())) {
+            awaitIndex(sealed, held.commitIndex());
+        } else {
+            inbox.offer(() -> sealed, true);
+        }
+    }
+
+    /** Sets the lease after a step of the core. */
+    public void useLease(@Nullable ReadLease current) {
+        lease = current;
     }
 
     /** Reads a state that has applied {@code index}; the current state if that is 0. */
