@@ -224,8 +224,9 @@ public final class LogEntry {
     /** Total length of the encoded forms, in bytes. */
     public static long sizeBytes(List<LogEntry> entries) {
         long bytes = 0;
-        for (LogEntry entry : entries) {
-            bytes += entry.sizeBytes();
+        // Callers pass many kinds of lists, so an iterator would cost two calls per entry that the JIT cannot inline.
+        for (Object entry : entries.toArray()) {
+            bytes += ((LogEntry) entry).sizeBytes();
         }
         return bytes;
     }
