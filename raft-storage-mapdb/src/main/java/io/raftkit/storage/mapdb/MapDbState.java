@@ -60,7 +60,7 @@ public final class MapDbState implements AutoCloseable {
     /** A commit deletes garbage until this many page bytes have changed, or 3/4 of the cache size if that is more. */
     private static final long LEAST_DELETING_BYTES = 4 << 20;
 
-    /** One decoded B-tree node is cached for every this many bytes of the cache size. */
+    /** One B-tree node and one directory of a hash map are cached for every this many bytes of the cache size. */
     private static final long CACHE_BYTES_PER_NODE = 16 << 10;
 
     private final PageStore pages;

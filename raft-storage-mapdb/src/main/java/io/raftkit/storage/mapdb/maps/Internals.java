@@ -100,6 +100,11 @@ final class Internals {
         return (ReadWriteLock[]) get(map, "locks");
     }
 
+    /** The map's own array, with the trie of each segment. Its getter has a type that this module does not read. */
+    static Object[] tries(HTreeMap<?, ?> map) {
+        return (Object[]) get(map, "indexTrees");
+    }
+
     private static Object get(Object owner, String name) {
         return call(() -> field(owner.getClass(), name).get(owner));
     }

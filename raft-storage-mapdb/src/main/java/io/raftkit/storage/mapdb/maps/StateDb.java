@@ -12,9 +12,10 @@ import org.mapdb.serializer.GroupSerializer;
  * their {@link CorrectedSerializers}; those that the application opens itself get them afterwards.
  */
 public final class StateDb extends DB {
-    /** @param cachedNodes how many inner nodes of sorted maps to keep on the heap */
+    /** @param cachedNodes how many inner nodes of sorted maps, and directories of hash maps, to keep on the heap */
     public StateDb(StateStore store, boolean exists, int cachedNodes) {
         super(new NodeCache(store, cachedNodes), exists, true, StateDb.class.getClassLoader(), 0);
+        DirectoryCache directories = new DirectoryCache(store, cachedNodes);
         Internals.onOpen(this, collection -> {
             BTreeMap<Object, Object> map = Internals.sortedMap(collection);
             if (map != null) {
@@ -22,6 +23,7 @@ public final class StateDb extends DB {
                 store.register(collection, map);
             } else if (collection instanceof HTreeMap<?, ?> hashed) {
                 prepare(hashed);
+                directories.attachTo(hashed);
             }
         });
     }
