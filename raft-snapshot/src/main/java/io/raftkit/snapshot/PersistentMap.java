@@ -4,6 +4,7 @@ import java.util.AbstractMap;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.StringJoiner;
@@ -44,6 +45,23 @@ public final class PersistentMap<K extends Comparable<? super K>, V> implements 
     /** An empty map. */
     public static <K extends Comparable<? super K>, V> PersistentMap<K, V> empty() {
         return new PersistentMap<>(null, false);
+    }
+
+    /** A map of strictly ascending keys and their values, built in linear time. */
+    static <K extends Comparable<? super K>, V> PersistentMap<K, V> ofSorted(List<K> keys, List<V> values) {
+        return new PersistentMap<>(tree(keys, values, 0, keys.size()), false);
+    }
+
+    private static <K, V> @Nullable Node<K, V> tree(List<K> keys, List<V> values, int from, int to) {
+        if (from == to) {
+            return null;
+        }
+        int middle = (from + to) >>> 1;
+        return new Node<>(
+                keys.get(middle),
+                values.get(middle),
+                tree(keys, values, from, middle),
+                tree(keys, values, middle + 1, to));
     }
 
     /** The number of keys. */

@@ -11,21 +11,41 @@ import org.jspecify.annotations.Nullable;
 record PersistentMapKind() implements MapKind {
     @Override
     public MapKind.Builder builder() {
-        return new MapKind.Builder() {
-            private PersistentMap<Comparable<Object>, Object> map = PersistentMap.empty();
+        return new SortedBuilder();
+    }
 
-            @Override
-            public boolean put(@Nullable Object key, @Nullable Object value) {
-                int before = map.size();
-                map = map.with((Comparable<Object>) key, value);
-                return map.size() > before;
-            }
+    /**
+     * Collects keys while they ascend, as in a snapshot of a {@code PersistentMap}, because each insertion would copy a
+     * path of the tree. A snapshot of another type of map may have any order.
+     */
+    private static final class SortedBuilder implements MapKind.Builder {
+        private final List<Comparable<Object>> keys = new ArrayList<>();
+        private final List<Object> values = new ArrayList<>();
 
-            @Override
-            public Object build() {
-                return map.frozen(key -> key, value -> value);
+        /** Null while the keys ascend. */
+        private @Nullable PersistentMap<Comparable<Object>, Object> map;
+
+        @Override
+        public boolean put(@Nullable Object key, @Nullable Object value) {
+            Comparable<Object> next = (Comparable<Object>) key;
+            if (map == null && (keys.isEmpty() || next.compareTo(keys.get(keys.size() - 1)) > 0)) {
+                keys.add(next);
+                values.add(value);
+                return true;
             }
-        };
+            PersistentMap<Comparable<Object>, Object> before = current();
+            map = before.with(next, value);
+            return map.size() > before.size();
+        }
+
+        private PersistentMap<Comparable<Object>, Object> current() {
+            return map == null ? PersistentMap.ofSorted(keys, values) : map;
+        }
+
+        @Override
+        public Object build() {
+            return current().frozen(key -> key, value -> value);
+        }
     }
 
     @Override
