@@ -1,6 +1,6 @@
 package io.raftkit.model;
 
-/** A record is corrupt: its length is impossible or its checksum does not match. */
+/** A record cannot be decoded: its length, checksum or content is invalid, or its format version is unknown. */
 public final class CorruptRecordException extends Exception {
     private static final long serialVersionUID = 1;
 

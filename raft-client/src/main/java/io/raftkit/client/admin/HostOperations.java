@@ -224,7 +224,7 @@ public final class HostOperations {
 
     /**
      * Polls until the group has bootstrapped, so that the caller's next request can use it. Even a single-member group
-     * delays its bootstrap, in case a former cluster contacts it.
+     * delays its bootstrap, in case a former cluster contacts it. Completes normally after the last poll in any case.
      */
     private CompletableFuture<Void> awaitMembers(GroupId group, int polls) {
         boolean isWaiting = host.node(group)

@@ -117,7 +117,7 @@ final class ServedGroup {
     boolean awaitsNews() {
         return requests > followed.size()
                 || reportedCluster.equals(ClusterId.NONE)
-                || reportedLeader == null // the client must learn when there is a leader again
+                || reportedLeader == null // push the next leader as soon as one is known
                 || name.equals(GroupId.DEFAULT.value());
     }
 

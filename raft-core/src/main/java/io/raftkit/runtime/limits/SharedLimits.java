@@ -26,7 +26,7 @@ public final class SharedLimits {
     private final long maxInFlightBytes;
     private final Map<NodeId, SharedBudget> inFlight = new ConcurrentHashMap<>();
 
-    /** Creates the limits of a host. The tasks of {@code clock} never block. */
+    /** Creates the limits of a host. Timers run on {@code clock}, whose tasks must not block. */
     public SharedLimits(HostLimits limits, EventLoop clock) {
         this.requests = new SharedBudget(limits.memoryBytes() / 2);
         this.inboxes = new SharedBudget(limits.memoryBytes() / 8);

@@ -80,7 +80,7 @@ public final class HttpRules {
 
     /**
      * Post-processes a route's response: evaluates a conditional {@code GET} (§13.2), and adds {@code HEAD} to the
-     * {@code Allow} header.
+     * {@code Allow} header. A response with a malformed status or header is replaced by an error.
      */
     static HttpResponse applied(HttpRequest request, HttpResponse response) {
         if (!isWellFormed(response)) {

@@ -154,12 +154,12 @@ public final class SimulatedNetwork {
         restoreLinks();
     }
 
-    /** Restores all links from and to a node. */
+    /** Restores all links from and to a node, except those of {@link #breakLink}. */
     public void restoreLinks(NodeId node) {
         restoreLinks(link -> link.from().equals(node) || link.to().equals(node));
     }
 
-    /** Restores all links. */
+    /** Restores all links, except those of {@link #breakLink}. */
     public void restoreLinks() {
         restoreLinks(link -> true);
     }

@@ -196,7 +196,7 @@ public final class Deployment {
         time.advanceTo(until);
     }
 
-    /** Runs tasks until the condition is true, but no longer than {@code nanos}; returns whether it is true. */
+    /** Runs tasks until the condition is true, or at least {@code nanos} have passed. Returns whether it is true. */
     boolean run(long nanos, BooleanSupplier condition) {
         long until = time.now() + nanos;
         while (!condition.getAsBoolean()) {
