@@ -1,6 +1,7 @@
 package io.raftkit.storage.mapdb.maps;
 
 import java.util.Arrays;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.mapdb.HTreeMap;
 import org.mapdb.IndexTreeLongLongMap;
@@ -12,6 +13,9 @@ import org.mapdb.Store;
  * most 2 KiB that MapDB copies before it changes it. MapDB otherwise decodes every directory from the root down, twice
  * for each new key.
  *
+ * <p>New directories get neighbouring ids, and so share pages. Scattered among the values, they would make almost every
+ * new key change a page of its own.
+ *
  * <p>This is deliberately no {@code StoreBinary}, because lookups would then scan the stored bytes and bypass the cache.
  */
 final class DirectoryCache extends RecordCache {
@@ -19,10 +23,12 @@ final class DirectoryCache extends RecordCache {
     static final int MIN_LENGTH = 64;
 
     private final Store store;
+    private final LongSupplier newIds;
 
-    DirectoryCache(Store store, int directories) {
+    DirectoryCache(Store store, int directories, LongSupplier newIds) {
         super(store, directories);
         this.store = store;
+        this.newIds = newIds;
     }
 
     /** Routes all access to the directories of a map through this cache. The map must not have been used yet. */
@@ -44,6 +50,13 @@ final class DirectoryCache extends RecordCache {
             keepIfLong(recid, serializer, directory, changesBefore);
         }
         return directory;
+    }
+
+    @Override
+    public <R> long put(@Nullable R directory, Serializer<R> serializer) {
+        long recid = newIds.getAsLong();
+        update(recid, directory, serializer);
+        return recid;
     }
 
     @Override

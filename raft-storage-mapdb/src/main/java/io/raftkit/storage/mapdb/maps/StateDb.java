@@ -15,7 +15,7 @@ public final class StateDb extends DB {
     /** @param cachedNodes how many inner nodes of sorted maps, and directories of hash maps, to keep on the heap */
     public StateDb(StateStore store, boolean exists, int cachedNodes) {
         super(new NodeCache(store, cachedNodes), exists, true, StateDb.class.getClassLoader(), 0);
-        DirectoryCache directories = new DirectoryCache(store, cachedNodes);
+        DirectoryCache directories = new DirectoryCache(store, cachedNodes, store::preallocateAdjacent);
         Internals.onOpen(this, collection -> {
             BTreeMap<Object, Object> map = Internals.sortedMap(collection);
             if (map != null) {

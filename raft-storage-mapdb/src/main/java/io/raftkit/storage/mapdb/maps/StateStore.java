@@ -312,6 +312,12 @@ public final class StateStore implements StoreBinary {
         return records().allocate();
     }
 
+    /** Like {@link #preallocate}, for records that should share pages with each other. */
+    synchronized long preallocateAdjacent() {
+        requireWritable();
+        return records() instanceof PackedRecords packed ? packed.allocateAdjacent() : records.allocate();
+    }
+
     @Override
     public <R> long put(@Nullable R record, Serializer<R> serializer) {
         long id = preallocate();

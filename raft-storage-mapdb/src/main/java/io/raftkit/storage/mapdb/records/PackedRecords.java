@@ -36,9 +36,14 @@ public final class PackedRecords implements Records {
     private static final int MAX_RECORD_BYTES = 1_000_000_000;
     private static final long MAX_ID = -1L >>> FRAGMENT_BITS;
 
+    /** How many ids {@link #allocateAdjacent} reserves at a time. Those left at a restart are never used. */
+    private static final int RESERVED_IDS = 4096;
+
     private final PageSource pages;
     private final CellTree tree;
     private long nextId;
+    private long nextReservedId;
+    private int reservedIds;
 
     /** The ids after this one, up to {@link #lastOldId}, may be in {@link #old}. */
     private long migratedId;
@@ -94,10 +99,25 @@ public final class PackedRecords implements Records {
 
     @Override
     public long allocate() {
-        if (nextId > MAX_ID) {
+        return allocate(1);
+    }
+
+    private long allocate(int count) {
+        if (nextId + count - 1 > MAX_ID) {
             throw new StorageException("the state has used all " + MAX_ID + " ids of records");
         }
-        return nextId++;
+        nextId += count;
+        return nextId - count;
+    }
+
+    /** A new id, usually next to that of the previous call. Records with neighbouring ids share a page. */
+    public long allocateAdjacent() {
+        if (reservedIds == 0) {
+            nextReservedId = allocate(RESERVED_IDS);
+            reservedIds = RESERVED_IDS;
+        }
+        reservedIds--;
+        return nextReservedId++;
     }
 
     @Override

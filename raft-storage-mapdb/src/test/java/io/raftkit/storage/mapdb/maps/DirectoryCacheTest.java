@@ -33,7 +33,7 @@ class DirectoryCacheTest {
 
     private HTreeMap<Integer, Integer> filled() {
         HTreeMap<Integer, Integer> map = map(false);
-        new DirectoryCache(store, 4096).attachTo(map);
+        new DirectoryCache(store, 4096, store::preallocate).attachTo(map);
         for (int key = 0; key < 10_000; key++) {
             map.put(key, key);
         }
@@ -44,7 +44,7 @@ class DirectoryCacheTest {
     @ValueSource(ints = {1, 16, 4096})
     void theStoredMapHasEveryChangeWhileItGrowsAndShrinks(int directories) {
         HTreeMap<Integer, Integer> map = map(false);
-        new DirectoryCache(store, directories).attachTo(map);
+        new DirectoryCache(store, directories, store::preallocate).attachTo(map);
         Map<Integer, Integer> expected = new HashMap<>();
         SplittableRandom random = new SplittableRandom(directories);
         for (int percentRemoved : new int[] {10, 95, 10}) {
@@ -75,7 +75,7 @@ class DirectoryCacheTest {
                     return result;
                 });
         HTreeMap<Integer, Integer> map = map(true);
-        new DirectoryCache(counting, 4096).attachTo(map);
+        new DirectoryCache(counting, 4096, store::preallocate).attachTo(map);
 
         assertThat(map.get(4711)).isEqualTo(4711);
         assertThat(decoded.getAndSet(0)).as("by the first lookup").isEqualTo(2);
