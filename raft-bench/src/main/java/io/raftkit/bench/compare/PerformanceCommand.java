@@ -94,7 +94,9 @@ public final class PerformanceCommand implements Callable<Integer> {
         }
         if (!brief && (missing.isEmpty() || incomplete)) {
             page.publish(Path.of(""));
-            System.out.println("written: README.md, docs/" + PerformancePage.PAGE + ", docs/" + PerformancePage.CHART);
+            System.out.println("written: README.md, and the page and its chart in docs/reference");
+        } else if (!brief && selected != null) {
+            System.out.println("updated in docs/reference/" + PerformancePage.PAGE + ": " + page.update(Path.of("")));
         }
         return missing(due, results).isEmpty() ? 0 : 1;
     }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 
 /**
  * Figures from the measurements of a {@link Section}: medians over its windows. A figure that was not measured is NaN,
@@ -34,6 +35,13 @@ record Figures(List<Report> reports, List<Measurement> measurements) {
                 reports,
                 measurements.stream()
                         .filter(each -> condition.test(each.scenario()))
+                        .toList());
+    }
+
+    Figures and(Figures others) {
+        return new Figures(
+                Stream.concat(reports.stream(), others.reports.stream()).toList(),
+                Stream.concat(measurements.stream(), others.measurements.stream())
                         .toList());
     }
 
@@ -68,6 +76,17 @@ record Figures(List<Report> reports, List<Measurement> measurements) {
                 .map(entry -> "`" + contender + "`: " + entry.getValue().tuning())
                 .findFirst()
                 .orElse(contender);
+    }
+
+    /** The libraries with their versions, such as "MicroRaft 0.7". */
+    List<String> versions() {
+        List<String> measured = contenders();
+        return reports.stream()
+                .flatMap(report -> report.contenders().entrySet().stream())
+                .filter(entry -> measured.contains(entry.getKey()))
+                .map(entry -> entry.getValue().version())
+                .distinct()
+                .toList();
     }
 
     double median(ToDoubleFunction<Measurement> value) {
@@ -106,10 +125,14 @@ record Figures(List<Report> reports, List<Measurement> measurements) {
                 .orElse(this);
     }
 
+    /** Those of the library with the highest throughput. */
+    Figures fastest() {
+        return lowest(each -> -each.perSecond());
+    }
+
     /** The throughput relative to the fastest of {@code others}. */
     String relativeTo(Figures others) {
-        return text(
-                "%.2f", perSecond() / others.lowest(each -> -each.perSecond()).perSecond());
+        return text("%.2f", perSecond() / others.fastest().perSecond());
     }
 
     private String range(String format, ToDoubleFunction<Measurement> value) {

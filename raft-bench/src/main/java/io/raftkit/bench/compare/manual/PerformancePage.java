@@ -12,10 +12,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -27,12 +30,18 @@ public final class PerformancePage {
     public static final String PAGE = "PERFORMANCE.md";
     public static final String CHART = "performance.svg";
 
+    private static final String TEMPLATE = "PERFORMANCE.template";
+    private static final String MEASURED_APART = "Measured separately, with `{{shared}}`, on\n{{machine}}.\n"
+            + "A sync took {{sync}} ms, and other load at most {{load}} % of a core.";
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{([a-z.]+)}}");
+    private static final Pattern COMMAND = Pattern.compile("\\{\\{([a-z]+)\\.command}}");
+    private static final Pattern CHAPTER = Pattern.compile("(?m)(?=^## )");
     private static final Pattern README_FIGURES =
             Pattern.compile("(?s)(?<=<!-- figures -->).*(?=<!-- end of figures -->)");
     private static final int COLUMNS = 116;
 
     private final Map<String, String> values = new HashMap<>();
+    private final Set<String> complete = new HashSet<>();
     private final PerformanceTables tables;
     private final boolean hasChart;
 
@@ -53,6 +62,9 @@ public final class PerformancePage {
             } else {
                 outputs.put(section.name(), results.output(section));
             }
+            if (results.isComplete(section)) {
+                complete.add(section.name());
+            }
             values.put(section.name() + ".command", wrap(section.commandLine()));
         }
         tables = new PerformanceTables(figures, outputs);
@@ -64,6 +76,9 @@ public final class PerformancePage {
                 .measurements()
                 .isEmpty();
         values.put("chart", hasChart ? "![Writes a second of each library](" + CHART + ")" : "");
+        Figures peers =
+                Figures.of(reports).peers().where(each -> !each.contender().equals("echo"));
+        values.put("versions", String.join("; ", peers.versions()));
         describeMachine(reports);
     }
 
@@ -123,19 +138,22 @@ public final class PerformancePage {
         return text.toString();
     }
 
-    private String fill(String template) throws IOException {
-        try (InputStream input =
-                Objects.requireNonNull(PerformancePage.class.getResourceAsStream(template), template)) {
-            return PLACEHOLDER
-                    .matcher(new String(input.readAllBytes(), StandardCharsets.UTF_8))
-                    .replaceAll(name ->
-                            Matcher.quoteReplacement(Objects.requireNonNull(values.get(name.group(1)), name.group())));
+    private static String template(String name) throws IOException {
+        try (InputStream input = Objects.requireNonNull(PerformancePage.class.getResourceAsStream(name), name)) {
+            return new String(input.readAllBytes(), StandardCharsets.UTF_8);
         }
+    }
+
+    private String fill(String template) {
+        return PLACEHOLDER
+                .matcher(template)
+                .replaceAll(name ->
+                        Matcher.quoteReplacement(Objects.requireNonNull(values.get(name.group(1)), name.group())));
     }
 
     /** Writes the page and its chart. */
     public void writeTo(Path directory) throws IOException {
-        Files.writeString(directory.resolve(PAGE), fill("PERFORMANCE.template"));
+        Files.writeString(directory.resolve(PAGE), fill(template(TEMPLATE)));
         if (hasChart) {
             Files.writeString(directory.resolve(CHART), tables.chart());
         }
@@ -150,6 +168,38 @@ public final class PerformancePage {
         }
         writeTo(root.resolve("docs/reference"));
         Files.writeString(
-                readme, figures.replaceFirst(Matcher.quoteReplacement("\n\n" + fill("README.template") + "\n")));
+                readme,
+                figures.replaceFirst(Matcher.quoteReplacement("\n\n" + fill(template("README.template")) + "\n")));
+    }
+
+    /**
+     * Replaces the chapters of a checkout's page whose sections all have results, and names the machine in each.
+     * Chapters that the README summarizes stay, so that the two agree.
+     *
+     * @return the headings of the replaced chapters
+     */
+    public List<String> update(Path root) throws IOException {
+        Path page = root.resolve("docs/reference").resolve(PAGE);
+        List<String> chapters = new ArrayList<>(List.of(CHAPTER.split(Files.readString(page), -1)));
+        List<String> replaced = new ArrayList<>();
+        for (String chapter : CHAPTER.split(template(TEMPLATE), -1)) {
+            List<String> needed = COMMAND.matcher(chapter)
+                    .results()
+                    .map(name -> name.group(1))
+                    .toList();
+            if (!needed.isEmpty()
+                    && complete.containsAll(needed)
+                    && Collections.disjoint(needed, PerformanceTables.IN_README)) {
+                String heading = chapter.substring(0, chapter.indexOf('\n') + 1);
+                String text = fill(chapter.strip() + "\n\n" + MEASURED_APART + "\n\n");
+                if (chapters.stream().noneMatch(old -> old.startsWith(heading))) {
+                    throw new UsageException(page + " lacks the heading '" + heading.strip() + "': add it");
+                }
+                chapters.replaceAll(old -> old.startsWith(heading) ? text : old);
+                replaced.add(heading.substring("## ".length()).strip());
+            }
+        }
+        Files.writeString(page, String.join("", chapters).stripTrailing() + "\n");
+        return replaced;
     }
 }

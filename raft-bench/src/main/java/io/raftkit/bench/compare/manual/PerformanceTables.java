@@ -10,6 +10,7 @@ import io.raftkit.bench.compare.report.TextTable;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -19,6 +20,9 @@ import java.util.stream.Stream;
 
 /** The tables of {@code docs/reference/PERFORMANCE.md} and the README, from the results of the sections. */
 final class PerformanceTables {
+    /** The sections from which the README takes figures. */
+    static final Set<String> IN_README = Set.of("clients", "client", "rivals", "etcd", "writes", "reads", "failover");
+
     private static final String OWN = "raftkit";
     private static final List<Integer> CONCURRENT = List.of(1, 64, 1024);
     private static final int FAR_MILLIS = 20;
@@ -49,7 +53,8 @@ final class PerformanceTables {
     Map<String, TextTable> all() {
         Map<String, TextTable> tables = new LinkedHashMap<>();
         tables.put("writes", writes());
-        tables.put("reads", reads());
+        tables.put("reads", reads("linearizable", of("reads")));
+        tables.put("lease", reads("lease", of("lease")));
         tables.put("network", network());
         tables.put("state", state());
         tables.put("served", served());
@@ -138,7 +143,7 @@ final class PerformanceTables {
     private TextTable writes() {
         Figures writes = of("writes");
         TextTable table = new TextTable().row(row("writes/s; concurrent:", String::valueOf));
-        addRates(table, "", writes);
+        addRates(table, writes);
         return table.row(row(
                         "**relative to the best peer**",
                         count -> writes.only(OWN)
@@ -154,17 +159,15 @@ final class PerformanceTables {
                                 .p99()));
     }
 
-    private TextTable reads() {
-        TextTable table = new TextTable().row(row("reads/s; concurrent:", String::valueOf));
-        addRates(table, "linearizable, ", of("reads"));
-        addRates(table, "lease, ", of("lease"));
+    private static TextTable reads(String kind, Figures all) {
+        TextTable table = new TextTable().row(row(kind + " reads/s; concurrent:", String::valueOf));
+        addRates(table, all);
         return table;
     }
 
-    private static void addRates(TextTable table, String prefix, Figures all) {
+    private static void addRates(TextTable table, Figures all) {
         for (String name : all.contenders()) {
-            table.row(row(
-                    prefix + "`" + name + "`", count -> all.only(name).at(count).rate()));
+            table.row(row("`" + name + "`", count -> all.only(name).at(count).rate()));
         }
     }
 
@@ -242,22 +245,29 @@ final class PerformanceTables {
     }
 
     private TextTable readme() {
-        Figures writes = of("writes").only(OWN);
+        Figures served = of("clients").and(of("rivals").peers()).and(of("etcd").only("etcd"));
         double failover = printedNumber("failover", "\\| killed +\\| +\\d+ \\| +(\\d+)");
         return new TextTable()
-                .row("measurement", "result")
-                .row(
-                        "writes of records, 64 remote clients",
-                        rateAndP99(of("clients").at(64)))
-                .row(
+                .row("measurement", "RaftKit", "best peer")
+                .row(besidePeer("writes of records, 64 remote clients", served.at(64)))
+                .row(besidePeer(
                         "writes of records, one remote client, 64 concurrent",
-                        rateAndP99(of("client").at(64)))
-                .row("engine: writes, 64 concurrent", rateAndP99(writes.at(64)))
-                .row("engine: writes, 1024 concurrent", rateAndP99(writes.at(1024)))
-                .row(
-                        "engine: linearizable reads, 64 concurrent",
-                        rateAndP99(of("reads").only(OWN).at(64)))
-                .row("first commit after the leader's process was killed", text("median %.0f ms", failover));
+                        of("client").at(64)))
+                .row(besidePeer("engine: writes, 64 concurrent", of("writes").at(64)))
+                .row(besidePeer("engine: writes, 1024 concurrent", of("writes").at(1024)))
+                .row(besidePeer(
+                        "engine: linearizable reads, 64 concurrent", of("reads").at(64)))
+                .row("first commit after the leader's process was killed", text("median %.0f ms", failover), "");
+    }
+
+    private static List<String> besidePeer(String name, Figures all) {
+        Figures best = all.peers().fastest();
+        String peer = best.versions().stream()
+                .findFirst()
+                .map(version -> withoutRange(best.rate()) + "/s, " + version.split(" ", 2)[0])
+                .orElse("");
+        return List.of(
+                name, rateAndP99(all.where(scenario -> scenario.contender().startsWith(OWN))), peer);
     }
 
     private static String rateAndP99(Figures point) {

@@ -50,7 +50,7 @@ public record Section(String name, String command, String brief, List<String> co
                     "state",
                     "raftkit-rocksdb,raftkit-disk,jraft-rocksdb",
                     "compare --outstanding 64 --value 100 --keys 10000000 --random-keys"
-                            + " --heap 6g --warmup 25s --window 4s"),
+                            + " --jvm-options=-XX:+AlwaysPreTouch --warmup 25s --window 4s"),
             turns(
                     "groups",
                     "raftkit",

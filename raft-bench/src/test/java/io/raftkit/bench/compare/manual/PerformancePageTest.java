@@ -90,7 +90,8 @@ class PerformancePageTest {
             }
         }
         Machine machine = new Machine("JDK 17", cores, "Xeon", 1 << 30, "Linux", "ext4", 150, 300, 0);
-        RaftLibrary.Settings settings = new RaftLibrary.Settings("1", "sync", "TCP", "none", "settings of " + name);
+        RaftLibrary.Settings settings =
+                new RaftLibrary.Settings(name + " 1.0", "sync", "TCP", "none", "settings of " + name);
         return new Report("compare", "now", machine, List.of(), Map.of(name, settings), points);
     }
 
@@ -111,6 +112,7 @@ class PerformancePageTest {
                 .doesNotContainIgnoringCase("not measured")
                 .contains("| **records, 64 clients** | 64 | 30,000 (27,000-33,000) | 0.75 | 23 | 31 | 12 | 44 |")
                 .contains("| records, 64 clients, 80 % | 15,000 (14,000-17,000) | 21 | 23 | 24 |")
+                .contains("- **Peers:** jraft-rpc 1.0; etcd 1.0; jraft-defaults 1.0; jraft 1.0; microraft 1.0;")
                 .contains("- `jraft`: settings of jraft", "| **relative to the best peer** | 2.4 |")
                 .contains("| 8192 concurrent | 120,000 (110,000-130,000) | 23 | 9.0 |")
                 .contains("| 2,000 (1,900-2,100) |", "\n| killed | 10 | 210 |", "--windows 3 --rounds 2")
@@ -118,7 +120,8 @@ class PerformancePageTest {
         assertThat(page.lines()).hasSizeLessThanOrEqualTo(213);
         assertThat(Files.readString(root.resolve("README.md")))
                 .startsWith("before\n<!-- figures -->\n")
-                .contains("--- |\n| writes of records, 64 remote clients | 30,000/s, p99 23 ms |")
+                .contains("---:|\n| writes of records, 64 remote clients | 30,000/s, p99 23 ms | 40,000/s, ")
+                .contains("| engine: writes, 1024 concurrent | 120,000/s, p99 23 ms | 50,000/s, jraft |")
                 .contains("| engine: writes, 64 concurrent | 120,000/s, p99 23 ms |", "median 210 ms", "takes 0.15 ms")
                 .doesNotContain("old")
                 .endsWith("<!-- end of figures -->\nafter\n");
@@ -128,6 +131,25 @@ class PerformancePageTest {
                         .getElementsByTagName("polyline")
                         .getLength())
                 .isEqualTo(section("writes").contenders().size());
+    }
+
+    @Test
+    void aChapterThatTheReadmeDoesNotSummarizeCanBeMeasuredAlone() throws Exception {
+        for (Section section : Section.ALL) {
+            results().measure(section, this::run, LIMITS);
+        }
+        String before = publish();
+        SectionResults later = new SectionResults(root.resolve("later"));
+        cores = 8;
+        for (String name : List.of("lease", "groups", "writes", "reads")) {
+            later.measure(section(name), this::run, LIMITS);
+        }
+
+        assertThat(new PerformancePage(Section.ALL, later).update(root)).containsExactly("Lease reads");
+
+        String after = Files.readString(root.resolve("docs/reference/PERFORMANCE.md"));
+        assertThat(after).contains("--contenders raftkit,jraft\n```\n\nMeasured separately", "\n8 cores of Xeon");
+        assertThat(after.replaceFirst("(?s)Measured separately.*?\n\n", "")).isEqualTo(before);
     }
 
     @Test
@@ -160,7 +182,9 @@ class PerformancePageTest {
         started.clear();
         results().measure(section("lease"), this::run, LIMITS);
         assertThat(started).containsExactly("jraft", "jraft", "raftkit");
-        assertThat(publish()).contains("| lease, `raftkit` | 120,000 (110,000-130,000) |");
+        assertThat(publish())
+                .contains(
+                        "lease reads/s; concurrent: | 1 | 64 | 1024 |\n| --- | ---:| ---:| ---:|\n| `raftkit` | 120,000 (110,000-130,000) |");
     }
 
     @Test
