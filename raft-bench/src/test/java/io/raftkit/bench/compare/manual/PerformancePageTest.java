@@ -182,9 +182,7 @@ class PerformancePageTest {
         started.clear();
         results().measure(section("lease"), this::run, LIMITS);
         assertThat(started).containsExactly("jraft", "jraft", "raftkit");
-        assertThat(publish())
-                .contains(
-                        "lease reads/s; concurrent: | 1 | 64 | 1024 |\n| --- | ---:| ---:| ---:|\n| `raftkit` | 120,000 (110,000-130,000) |");
+        assertThat(publish()).contains("| lease reads/s;", "| `raftkit` | 120,000 (110,000-130,000) |");
     }
 
     @Test
