@@ -44,6 +44,7 @@ public final class PerformancePage {
     private final Set<String> complete = new HashSet<>();
     private final PerformanceTables tables;
     private final boolean hasChart;
+    private final boolean knowsMachine;
 
     /**
      * Reads the results of the sections that are complete.
@@ -79,6 +80,7 @@ public final class PerformancePage {
         Figures peers =
                 Figures.of(reports).peers().where(each -> !each.contender().equals("echo"));
         values.put("versions", String.join("; ", peers.versions()));
+        knowsMachine = !reports.isEmpty();
         describeMachine(reports);
     }
 
@@ -174,7 +176,7 @@ public final class PerformancePage {
 
     /**
      * Replaces the chapters of a checkout's page whose sections all have results, and names the machine in each.
-     * Chapters that the README summarizes stay, so that the two agree.
+     * Chapters that the README summarizes stay, so that the two agree. All stay if no section has recorded the machine.
      *
      * @return the headings of the replaced chapters
      */
@@ -187,7 +189,8 @@ public final class PerformancePage {
                     .results()
                     .map(name -> name.group(1))
                     .toList();
-            if (!needed.isEmpty()
+            if (knowsMachine
+                    && !needed.isEmpty()
                     && complete.containsAll(needed)
                     && Collections.disjoint(needed, PerformanceTables.IN_README)) {
                 String heading = chapter.substring(0, chapter.indexOf('\n') + 1);

@@ -153,6 +153,14 @@ class PerformancePageTest {
     }
 
     @Test
+    void noChapterIsReplacedWhileTheMachineIsUnknown() throws Exception {
+        String before = publish();
+        results().measure(section("snapshots"), this::run, LIMITS);
+        assertThat(new PerformancePage(Section.ALL, results()).update(root)).isEmpty();
+        assertThat(root.resolve("docs/reference/PERFORMANCE.md")).hasContent(before);
+    }
+
+    @Test
     void commandsOfAllSectionsAreValid() {
         for (Section section :
                 Stream.concat(Section.ALL.stream(), Section.EXTRA.stream()).toList()) {
@@ -182,7 +190,8 @@ class PerformancePageTest {
         started.clear();
         results().measure(section("lease"), this::run, LIMITS);
         assertThat(started).containsExactly("jraft", "jraft", "raftkit");
-        assertThat(publish()).contains("| lease reads/s;", "| `raftkit` | 120,000 (110,000-130,000) |");
+        String header = "| lease reads/s; concurrent: | 1 | 64 | 1024 |\n| --- | ---:| ---:| ---:|\n";
+        assertThat(publish()).contains(header + "| `raftkit` | 120,000 (110,000-130,000) |");
     }
 
     @Test
