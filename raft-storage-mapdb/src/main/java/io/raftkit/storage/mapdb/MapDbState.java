@@ -98,8 +98,8 @@ public final class MapDbState implements AutoCloseable {
      *
      * @param cacheBytes the size of the data to keep on the heap, at least 256 KiB. Changes that are not yet on disk
      *     need up to twice as much again; beyond that they wait in a file, and take 2 % of their size on the heap. A
-     *     quarter of the size keeps removed records for iterators. For each GB of state, the checksums take 1 MB of
-     *     heap, and a snapshot that is being written up to 2 MB
+     *     quarter of the size keeps removed records for iterators, and up to an eighth the directories of hash
+     *     maps. For each GB of state, the checksums take 1 MB of heap, and a snapshot that is being written up to 2 MB
      * @throws StorageException if the directory is in use, or the state is damaged
      */
     public static MapDbState open(Path directory, long cacheBytes) {
