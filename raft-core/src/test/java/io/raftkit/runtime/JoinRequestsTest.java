@@ -10,6 +10,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
+import io.raftkit.model.Levels;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
@@ -124,6 +125,38 @@ class JoinRequestsTest {
 
         assertThat(joining.health().reason())
                 .contains("says that n4 understands only feature level", "start it with the version of the members");
+    }
+
+    @Test
+    void refusalCountsOnlyIfItAnswersTheRequestOfThisProcess() {
+        List<Message.Join> requests = new ArrayList<>();
+        Transport member = cluster.network.transport(NodeId.of("n9"));
+        member.start(
+                new Transport.Local(GroupId.DEFAULT, endpoint("n9"), new Incarnation(new UUID(9, 9))),
+                (from, envelope) -> requests.add((Message.Join) envelope.message()));
+        RaftNode joining = join("right", "n9");
+        cluster.await(() -> !requests.isEmpty());
+        Message.Join request = requests.get(0);
+        Member onOtherDisk = request.applicant().with(new Incarnation(new UUID(4, 4)));
+
+        refuse(member, new Message.Join(request.applicant(), new Levels(1, 0), Bytes.EMPTY, "", false));
+        refuse(member, new Message.Join(onOtherDisk, request.levels(), Bytes.EMPTY, "", false));
+        assertThat(joining.health().reason()).contains("has not been added yet");
+
+        refuse(member, request);
+        assertThat(joining.health().reason()).contains("n4 may not join: n9 says that it is unwelcome");
+
+        cluster.stop("n4");
+        RaftNode waiting = cluster.start("n4", builder -> builder.join(endpoint("n4")));
+        cluster.pass(VirtualCluster.ELECTION_TIMEOUT);
+        refuse(member, request);
+        assertThat(waiting.health().reason()).contains("has not been added yet");
+        member.close();
+    }
+
+    private void refuse(Transport member, Message.Join request) {
+        member.send(N4, new Envelope(GroupId.DEFAULT, ClusterId.NONE, request.refused("it is unwelcome")));
+        cluster.pass(VirtualCluster.ELECTION_TIMEOUT);
     }
 
     @Test

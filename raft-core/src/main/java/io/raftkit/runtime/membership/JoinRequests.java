@@ -12,6 +12,7 @@ import jakarta.inject.Inject;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +33,9 @@ public final class JoinRequests {
     /** The refusals that were logged already. A refused server keeps retrying, which must not flood the log. */
     private final Set<String> logged = ConcurrentHashMap.newKeySet();
 
+    /** The last request that this node has sent for itself since it started. */
+    private volatile Message.@Nullable Join ownRequest;
+
     @Inject
     JoinRequests(Admission admission, NodeSettings settings, Peers peers, EventReporter events) {
         this.admission = admission;
@@ -43,14 +47,18 @@ public final class JoinRequests {
     /** Adds the proof to this node's own request, and leaves others' as they are. */
     public Message.Join signed(Message.Join join) {
         Member applicant = join.applicant();
-        return applicant.id().equals(settings.self()) ? join.with(admission.proof(applicant)) : join;
+        if (!applicant.id().equals(settings.self())) {
+            return join;
+        }
+        ownRequest = join;
+        return join.with(admission.proof(applicant));
     }
 
     /** Whether the core may handle a request. If not, answers it. */
     public boolean mayPass(NodeId from, Message.Join join) {
         NodeId applicant = join.applicant().id();
         if (!join.refusal().isEmpty()) {
-            if (applicant.equals(settings.self())) {
+            if (answersOwnRequest(join)) {
                 String refusal = from + " says that " + join.refusal();
                 events.joinRefused(refusal);
                 warnOnce(settings + " may not join: " + refusal);
@@ -66,6 +74,14 @@ public final class JoinRequests {
             peers.send(applicant, join.refused(reason));
         });
         return objection.isEmpty();
+    }
+
+    /** A delayed refusal may be meant for an earlier process, which had another disk or ran an older version. */
+    private boolean answersOwnRequest(Message.Join refusal) {
+        Message.Join request = ownRequest;
+        return request != null
+                && request.applicant().equals(refusal.applicant())
+                && request.levels().equals(refusal.levels());
     }
 
     /**
