@@ -117,7 +117,8 @@ public final class ClientPort implements AutoCloseable {
     }
 
     static ClientPort open(RaftNode node, String address, ClientPortOptions options, int threads) {
-        return NettyLibrary.setUp(() -> serve(new PortTarget.Lone(node), HostPort.parse(address), options, threads));
+        return NettyLibrary.setUp(
+                () -> serve(new PortTarget.Standalone(node), HostPort.parse(address), options, threads));
     }
 
     /** Serves the clients of all groups of a host on this machine, without TLS and tokens. */

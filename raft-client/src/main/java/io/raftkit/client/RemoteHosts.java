@@ -84,12 +84,12 @@ public final class RemoteHosts {
             answer.complete(true);
             return answer;
         }
-        CompletableFuture<NodeStatus> ofLoneNode =
+        CompletableFuture<NodeStatus> ofStandaloneNode =
                 new RemoteAdministration(servers.client().calls(GroupId.DEFAULT.value())).status();
-        var unused = CompletableFuture.anyOf(addresses.firstHost(), ofLoneNode)
+        var unused = CompletableFuture.anyOf(addresses.firstHost(), ofStandaloneNode)
                 .handleAsync(
                         (result, failure) -> {
-                            ofLoneNode.cancel(false);
+                            ofStandaloneNode.cancel(false);
                             return failure == null
                                     ? answer.complete(addresses.hasHosts())
                                     : answer.completeExceptionally(FailureCode.cause(failure));

@@ -52,7 +52,7 @@ public abstract class DamageRecord implements Verifier {
     }
 
     /** Clears the recorded corruption, once the corrupt files are no longer in use. */
-    public void mended() {
+    public void repaired() {
         damage.set(null);
     }
 

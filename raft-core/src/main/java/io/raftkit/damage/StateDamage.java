@@ -49,7 +49,7 @@ public final class StateDamage extends DamageRecord {
         passes = ofStore;
         store = opened;
         if (damage().isEmpty() && Files.exists(directory.resolve(NOTE)) && verify().isEmpty()) {
-            mended();
+            repaired();
         }
     }
 
@@ -74,13 +74,13 @@ public final class StateDamage extends DamageRecord {
     }
 
     @Override
-    public void mended() {
+    public void repaired() {
         try {
             DurableFiles.delete(directory.resolve(NOTE));
         } catch (IOException e) {
             LOG.debug("cannot delete the note in {}: the next start verifies the state", directory, e);
         }
-        super.mended();
+        super.repaired();
     }
 
     /** The damage that the node of a state has found, and not repaired yet. Needs no lock. */

@@ -60,7 +60,7 @@ public enum Library {
                 .toList();
     }
 
-    /** Whether {@code failure} or one of its causes is a {@link LinkageError}, which no retry can mend. */
+    /** Whether {@code failure} or one of its causes is a {@link LinkageError}, which no retry can fix. */
     public static boolean isLinkageError(Throwable failure) {
         return !linkageErrorAndCauses(failure).isEmpty();
     }

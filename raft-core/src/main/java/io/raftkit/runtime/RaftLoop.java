@@ -197,7 +197,7 @@ final class RaftLoop implements Effect.Visitor {
             if (input instanceof Input.Tick) {
                 gauges.measure(core, raft.nanoTime());
                 comparison.tick(core, raft.nanoTime());
-                rebuild.mendDamage();
+                rebuild.repairDamage();
             }
             if (input instanceof Input.Receive received) {
                 acknowledged(received);

@@ -149,8 +149,8 @@ public final class RaftServer implements AutoCloseable {
      * @throws IllegalStateException if the server hosts groups
      */
     public RaftNode node() {
-        if (served instanceof ServedNode lone) {
-            return lone.node();
+        if (served instanceof ServedNode standalone) {
+            return standalone.node();
         }
         throw new IllegalStateException(served.name() + " has a node for each group: get it from host()");
     }

@@ -72,16 +72,18 @@ final class ServedNode implements Served {
         this.spec = spec;
         this.opened = opened;
         ServerPlan plan = spec.plan();
-        ApplicationSpec.Lone lone = (ApplicationSpec.Lone) spec.application().runs();
+        ApplicationSpec.Standalone standalone =
+                (ApplicationSpec.Standalone) spec.application().runs();
         config = spec.application().config();
         transport = spec.network().transport();
         ServerDirectory directory = directory();
         FormerMembers former = new FormerMembers(directory == null ? null : directory.removed());
         events = new NodeEvents(plan, former);
         LogStore log = log(spec.stores(), directory, !plan.others().isEmpty());
-        StateMachine machine = stateMachine(lone, directory);
+        StateMachine machine = stateMachine(standalone, directory);
         SnapshotStore snapshots = snapshots(spec.stores(), directory);
-        RaftNodeBuilder builder = lone.builder()
+        RaftNodeBuilder builder = standalone
+                .builder()
                 .stateMachine(machine)
                 .log(log)
                 .snapshots(snapshots)
@@ -133,15 +135,16 @@ final class ServedNode implements Served {
         return directory;
     }
 
-    private StateMachine stateMachine(ApplicationSpec.Lone lone, @Nullable ServerDirectory directory) {
+    private StateMachine stateMachine(ApplicationSpec.Standalone standalone, @Nullable ServerDirectory directory) {
         StoreSpec.Directory wanted = spec.stores().directory();
         if (wanted == null || directory == null) {
-            return Objects.requireNonNull(lone.onHeap());
+            return Objects.requireNonNull(standalone.onHeap());
         }
-        StateMachine machine = lone.onDisk() == null
-                ? Objects.requireNonNull(lone.onHeap())
-                : StateDamage.open(() -> Objects.requireNonNull(lone.onDisk()).apply(directory.state()));
-        if (lone.onDisk() != null && machine instanceof AutoCloseable closeable) {
+        StateMachine machine = standalone.onDisk() == null
+                ? Objects.requireNonNull(standalone.onHeap())
+                : StateDamage.open(
+                        () -> Objects.requireNonNull(standalone.onDisk()).apply(directory.state()));
+        if (standalone.onDisk() != null && machine instanceof AutoCloseable closeable) {
             opened.push(closeable);
         }
         spec.spelling().refusingAs(StorageException::new, () -> wanted.claim(directory, machine));

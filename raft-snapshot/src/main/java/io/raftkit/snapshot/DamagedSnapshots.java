@@ -62,7 +62,7 @@ final class DamagedSnapshots extends DamageRecord implements SnapshotHeaders {
     /** Forgets a corrupt file that was deleted or replaced. */
     synchronized void remove(Path file) {
         if (damaged.remove(file) && damaged.isEmpty()) {
-            mended();
+            repaired();
         }
     }
 

@@ -58,7 +58,7 @@ public final class CompareCommand implements Callable<Integer> {
     @Option(
             names = "--groups",
             paramLabel = "NUMBERS",
-            description = "Busy groups on each server, one chosen at random for each request; 0 is a lone node,"
+            description = "Busy groups on each server, one chosen at random for each request; 0 is a standalone node,"
                     + " the default without --idle-groups.")
     private @Nullable Numbers groups;
 

@@ -101,7 +101,7 @@ public class RaftKitLibrary implements RaftLibrary {
         return new Server(started.node(), started::close, adapters.state(), member.reads());
     }
 
-    /** The variants differ in the settings of a lone node. */
+    /** The variants differ in the settings of a standalone node. */
     @Override
     public boolean hasGroups() {
         return getClass() == RaftKitLibrary.class;

@@ -82,7 +82,7 @@ public final class BackupCommand implements Callable<Integer> {
                             () -> GroupBackups.requireOf(chosen, hosts.backupOnlyOf(chosen)),
                             GroupBackups.differs(chosen));
                 }
-                if (hosts.loneNodes().isEmpty()) {
+                if (hosts.standaloneNodes().isEmpty()) {
                     SurveyedGroup current = new Deployment(hosts.survey()).current(group);
                     return save(() -> GroupBackups.open(hosts, current), GroupBackups.differs(current));
                 }

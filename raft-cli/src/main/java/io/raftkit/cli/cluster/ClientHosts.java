@@ -46,7 +46,7 @@ final class ClientHosts implements HostsAccess {
     }
 
     @Override
-    public Optional<ClusterAccess> loneNodes() throws IOException {
+    public Optional<ClusterAccess> standaloneNodes() throws IOException {
         return get(client.hosts().areHosts()) ? Optional.empty() : Optional.of(new ClientAccess(client, listed, null));
     }
 

@@ -49,7 +49,7 @@ public final class Cluster extends ServerOptions {
     private void requireOneGroup() throws IOException {
         if (group != null) {
             try (HostsAccess hosts = hosts()) {
-                if (hosts.loneNodes().isEmpty()) {
+                if (hosts.standaloneNodes().isEmpty()) {
                     new Deployment(hosts.survey()).requireUnique(group);
                 }
             }

@@ -19,7 +19,7 @@ import java.util.function.LongConsumer;
  */
 public interface HostsAccess extends AutoCloseable {
     /** The servers' cluster if they are standalone nodes; empty if they are hosts. It is closed with this object. */
-    Optional<ClusterAccess> loneNodes() throws IOException;
+    Optional<ClusterAccess> standaloneNodes() throws IOException;
 
     /** The hosts as a job reaches them, until this object is closed. */
     Hosts forJobs();

@@ -60,7 +60,7 @@ final class HttpHosts implements HostsAccess {
     }
 
     @Override
-    public Optional<ClusterAccess> loneNodes() throws IOException {
+    public Optional<ClusterAccess> standaloneNodes() throws IOException {
         return HttpSurvey.isOfHost(first.get("/status")) ? Optional.empty() : Optional.of(first);
     }
 
@@ -83,7 +83,7 @@ final class HttpHosts implements HostsAccess {
 
     /** The routes of a group at the first server, or else at a host whose replica runs and is a member. */
     HttpAccess find(GroupId group) throws IOException {
-        if (group.equals(GroupId.DEFAULT) && loneNodes().isPresent()) {
+        if (group.equals(GroupId.DEFAULT) && standaloneNodes().isPresent()) {
             return first;
         }
         if (row(first, group).filter(HttpHosts::takesPart).isPresent()) {

@@ -53,7 +53,7 @@ final class HttpSurvey {
     HttpSurvey(HttpAccess first) throws IOException {
         JsonNode own = first.get("/status");
         if (!isOfHost(own)) {
-            throw new IOException(first + " is a lone node, not a host of groups");
+            throw new IOException(first + " is a standalone node, not a host of groups");
         }
         servers.put(id(own.path("id")), first);
         statuses.put(id(own.path("id")), own);

@@ -83,11 +83,12 @@ public final class StatusCommand implements Callable<Integer> {
             }
         }
         try (HostsAccess servers = cluster.hosts()) {
-            ClusterAccess lone = servers.loneNodes().orElse(null);
-            if (lone == null && ignoresProblems) {
+            ClusterAccess standalone = servers.standaloneNodes().orElse(null);
+            if (standalone == null && ignoresProblems) {
                 throw new IOException("these servers are hosts of groups: --ignore-problems needs --group");
             }
-            return watch(() -> lone == null ? HostsSummary.show(servers, cluster, lost, ignoresRisks) : show(lone));
+            return watch(() ->
+                    standalone == null ? HostsSummary.show(servers, cluster, lost, ignoresRisks) : show(standalone));
         }
     }
 
@@ -104,12 +105,12 @@ public final class StatusCommand implements Callable<Integer> {
             return;
         }
         try (HostsAccess servers = cluster.hosts()) {
-            ClusterAccess lone = servers.loneNodes().orElse(null);
-            if (lone == null) {
+            ClusterAccess standalone = servers.standaloneNodes().orElse(null);
+            if (standalone == null) {
                 StopCheck.ofHosts(servers, lost, id);
             } else {
                 requireNoManifest();
-                StopCheck.ofCluster(lone, id);
+                StopCheck.ofCluster(standalone, id);
             }
         }
     }

@@ -39,12 +39,12 @@ public interface PortTarget extends AutoCloseable {
     default void close() {}
 
     /** A standalone node. It accepts clients even when unhealthy, and reports the problem in each failed request. */
-    final class Lone implements PortTarget {
+    final class Standalone implements PortTarget {
         private final RaftNode node;
         private @Nullable Advertisement advertisement;
         private volatile @Nullable MemberPorts directory;
 
-        public Lone(RaftNode node) {
+        public Standalone(RaftNode node) {
             this.node = node;
         }
 

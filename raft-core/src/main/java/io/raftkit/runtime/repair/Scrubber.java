@@ -184,7 +184,7 @@ public final class Scrubber {
         List<String> present = unrepaired();
         listSetAside();
         seen = present;
-        rebuild.mendDamage(); // a quiet group has no ticks
+        rebuild.repairDamage(); // a quiet group has no ticks
         if (snapshots.damage().isPresent() && !isReplacingSnapshot) {
             isReplacingSnapshot = true;
             verify(state, null, false, () -> replaceSnapshot(SECOND));

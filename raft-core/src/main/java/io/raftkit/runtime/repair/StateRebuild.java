@@ -137,7 +137,7 @@ public final class StateRebuild {
     }
 
     /** Starts a rebuild if the state is corrupt. From any thread. */
-    public void mendDamage() {
+    public void repairDamage() {
         if (condition.now().damage() != null
                 && apply.nanoTime() >= nextRepair
                 && !peers.members().isEmpty()) {

@@ -37,7 +37,7 @@ public record ApplicationSpec(
     public sealed interface Runs {}
 
     /** A standalone node. It has either {@code onHeap} or {@code onDisk}. */
-    public record Lone(
+    public record Standalone(
             RaftNodeBuilder builder,
             @Nullable StateMachine onHeap,
             @Nullable Function<Path, ? extends StateMachine> onDisk)
@@ -88,14 +88,14 @@ public record ApplicationSpec(
             version.ifPresent(group::applicationVersion);
         };
         return new ApplicationSpec(
-                given.has(Settings.GROUPS) ? groups(given, name, defaults) : lone(given),
+                given.has(Settings.GROUPS) ? groups(given, name, defaults) : standalone(given),
                 given.config(),
                 given.find(Settings.LISTENER).orElse(List.of()),
                 given.orNull(Settings.ROUTES),
                 given.orNull(Settings.METRICS));
     }
 
-    private static Lone lone(GivenSettings given) {
+    private static Standalone standalone(GivenSettings given) {
         if (!given.has(Settings.STATE_MACHINE) && !given.has(Settings.STATE_ON_DISK)) {
             throw new BadInputException(
                     "a server needs stateMachine(..) or stateOnDisk(..), or groups(..) to host many");
@@ -110,7 +110,7 @@ public record ApplicationSpec(
             throw new BadInputException(
                     "zone applies only to a server with several groups: remove it, or set groups(..)");
         }
-        return new Lone(
+        return new Standalone(
                 given.find(Settings.NODE).orElse(given.node()),
                 given.orNull(Settings.STATE_MACHINE),
                 given.orNull(Settings.STATE_ON_DISK));

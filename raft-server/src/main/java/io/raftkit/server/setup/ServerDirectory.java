@@ -285,7 +285,7 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
             }
             if (isOfServer(actual) && actual.startsWith(HOST) != owner.startsWith(HOST)) {
                 throw BadInputException.of(
-                        "{} belongs to {}, but this is {}: a lone node and a host of groups keep different"
+                        "{} belongs to {}, but this is {}: a standalone node and a host of groups keep different"
                                 + " files, so name another directory with {directory}. A backup takes the data from"
                                 + " one to the other",
                         path,
@@ -441,8 +441,8 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
             throw BadInputException.of("{} contains no server's data: name a data directory with {directory}", path);
         }
         if (hostIn(path) != null) {
-            throw new BadInputException(path + " belongs to a host of groups, and this works only for a lone node: back"
-                    + " a group up from a running host, and restore it there");
+            throw new BadInputException(path + " belongs to a host of groups, and this works only for a standalone"
+                    + " node: back a group up from a running host, and restore it there");
         }
         return new ServerDirectory(path, lock(path));
     }

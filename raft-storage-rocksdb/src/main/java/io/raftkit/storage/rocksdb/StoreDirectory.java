@@ -227,7 +227,7 @@ final class StoreDirectory implements Closeable {
             current = database;
             unusable.forEach(StoreDirectory::discard);
             unusable = List.of();
-            damage.mended();
+            damage.repaired();
         }
     }
 

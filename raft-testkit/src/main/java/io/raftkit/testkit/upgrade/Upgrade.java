@@ -24,7 +24,7 @@ import java.util.function.UnaryOperator;
  *
  * <p>Each entry must have the same result and events at every node, in both versions and in every replay, and each
  * query the same answer after the same entry. The new version may add timers, but must keep the times of the old
- * ones. No node may stop, and the new version must come into force.
+ * ones. No node may stop, and the new version must become active.
  */
 public final class Upgrade {
     private static final int COMMANDS_PER_STEP = 20;
@@ -77,7 +77,7 @@ public final class Upgrade {
     }
 
     /**
-     * Sends the new version's commands only once it is in force. By default, they begin with its first node, and the
+     * Sends the new version's commands only once it is active. By default, they begin with its first node, and the
      * cluster must refuse those that an old node cannot apply.
      */
     public Upgrade newCommandsAfterwards() {

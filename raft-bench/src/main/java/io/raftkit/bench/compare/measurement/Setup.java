@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param roundTripMillis delay that a proxy adds to each round trip between members; 0 for no proxy
  * @param randomKeys whether requests pick keys at random, and not in ascending order
  * @param filled whether each key is written before the warm-up; this is always done for reads
- * @param groups busy groups that share the keys and each server's port; 0 for a lone node
+ * @param groups busy groups that share the keys and each server's port; 0 for a standalone node
  * @param idleGroups further groups, which get no requests
  * @param clients remote clients, each with its connection, in a further JVM; 0 for requests in the leader's process
  */
@@ -61,12 +61,12 @@ public record Setup(
         }
     }
 
-    /** The setup of lone nodes. */
+    /** The setup of standalone nodes. */
     public Setup(boolean processes, boolean tls, int roundTripMillis, boolean randomKeys, boolean filled) {
         this(processes, tls, roundTripMillis, randomKeys, filled, 0, 0, 0);
     }
 
-    /** The same with so many groups. A lone node, {@code busy} 0, has no idle ones beside it. */
+    /** The same with so many groups. A standalone node, {@code busy} 0, has no idle ones beside it. */
     public Setup withGroups(int busy, int idle) {
         return new Setup(processes, tls, roundTripMillis, randomKeys, filled, busy, busy == 0 ? 0 : idle, clients);
     }

@@ -58,7 +58,7 @@ final class PreviousPages {
         Files.delete(directory.resolve(INCOMPLETE));
         DurableFiles.syncDirectory(directory);
         settle(directory);
-        damage.mended();
+        damage.repaired();
     }
 
     /** Recovers, and returns whether corrupt files were set aside for an empty placeholder. See {@link StateDamage}. */

@@ -59,7 +59,7 @@ public final class SegmentVerifier extends DamageRecord {
         } catch (IOException e) { // not fatal: a snapshot or the state on disk covers the entries
             LOG.warn("{} is damaged and compacted, and cannot be set aside: {}", retired.path(), e.getMessage());
         }
-        mended();
+        repaired();
         damaged.forEach(other -> report(other.path() + " is damaged"));
         return true;
     }

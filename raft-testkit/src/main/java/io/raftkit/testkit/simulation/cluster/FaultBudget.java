@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Limits how many disks may lose their data. Every configuration that is in force, or may come into force, keeps a
+ * Limits how many disks may lose their data. Every configuration that is current, or may become current, keeps a
  * majority of intact disks. If a committed entry is lost nevertheless, the code under test is wrong.
  */
 public final class FaultBudget implements Observer {
@@ -72,7 +72,7 @@ public final class FaultBudget implements Observer {
         return hasIntactMajority(configuration, this::hasLostDisk);
     }
 
-    /** All configurations that are in force on some node, or may come into force. */
+    /** All configurations that are current on some node, or may become current. */
     public List<Configuration> possibleConfigurations() {
         List<Configuration> all = new ArrayList<>(cluster.adminRequests().pendingTargets());
         Map.Entry<Long, Configuration> committed =

@@ -2,7 +2,7 @@ package io.raftkit.testkit.simulation.environment;
 
 import io.raftkit.model.NodeId;
 
-/** A machine that runs a lone node or a host, as the injector of hardware faults sees it. */
+/** A machine that runs a standalone node or a host, as the injector of hardware faults sees it. */
 public interface Machine {
     NodeId id();
 

@@ -63,7 +63,7 @@ public final class SimulatedLogStore implements CrashableLogStore {
     private @Nullable EventLoop loop;
     private DiskListener listener = DiskListener.NONE;
 
-    /** Fails the other replicas of a shared log; null for the log of a lone node. */
+    /** Fails the other replicas of a shared log; null for the log of a standalone node. */
     private @Nullable Consumer<StorageException> sharedFailure;
 
     private boolean waitsForSpace;

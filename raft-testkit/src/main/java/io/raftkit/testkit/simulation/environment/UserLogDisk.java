@@ -19,7 +19,7 @@ public final class UserLogDisk {
         return files.directory("log");
     }
 
-    /** The log of a lone node. */
+    /** The log of a standalone node. */
     ExpectedLog expected() {
         return expected;
     }

@@ -145,7 +145,7 @@ public final class MembershipChurn {
         }
     }
 
-    /** The index of the committed configuration in force, or of an earlier one that differs only in its levels. */
+    /** The index of the current committed configuration, or of an earlier one that differs only in its levels. */
     private long lastChangeOfMembers(NodeStatus status) {
         Configuration current = status.configuration();
         long last = status.configurationIndex();

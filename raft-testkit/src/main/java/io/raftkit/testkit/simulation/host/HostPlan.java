@@ -62,14 +62,14 @@ public record HostPlan(
      * @param groups number of groups; 0 to draw it
      */
     public static HostPlan draw(SplittableRandom random, int hosts, int groups) {
-        ClusterSettings lone = RunPlan.draw(random.split()).settings();
+        ClusterSettings standalone = RunPlan.draw(random.split()).settings();
         int drawnHosts = random.nextInt(3, 6);
         int drawnGroups = Draw.one(random, 2, 3, 4, 6, random.nextInt(2, 21), random.nextInt(2, 21));
         int machines = hosts == 0 ? drawnHosts : hosts;
-        RaftConfig config = lone.config().toBuilder()
-                .heartbeatInterval(lone.config().electionTimeout().dividedBy(Draw.one(random, 3, 3, 3, 5)))
+        RaftConfig config = standalone.config().toBuilder()
+                .heartbeatInterval(standalone.config().electionTimeout().dividedBy(Draw.one(random, 3, 3, 3, 5)))
                 .build();
-        ClusterSettings settings = lone.ofMembers(machines).with(config);
+        ClusterSettings settings = standalone.ofMembers(machines).with(config);
         if (random.nextBoolean()) { // few groups fall quiet on a bad network
             settings = settings.withHealthyHardware();
         }

@@ -97,7 +97,7 @@ public final class HostRun {
                 .flatMap(host -> host.risks().stream())
                 .filter(risk -> !deployment.extension().checks(risk.kind())));
         deployment.perform(() ->
-                deployment.groups().forEach(group -> group.nodes().forEach(node -> lasting.mend(node.raft()))));
+                deployment.groups().forEach(group -> group.nodes().forEach(node -> lasting.repair(node.raft()))));
         deployment.run(deployment.waits(WAITS_TO_ADVANCE), () -> left.get().isEmpty());
         if (left.get().filter(LastingRisks::isOfOtherCluster).isPresent()) {
             deployment.run(LastingRisks.OTHER_CLUSTER_NANOS, () -> left.get().isEmpty());

@@ -16,7 +16,7 @@ import java.util.Map;
 
 /**
  * A committed entry is durable on a majority of the voters, and the leader's disk counts like any other (diss. 10.2.1).
- * The configuration in force at the commit decides who votes; a joint configuration needs a majority in both halves. A
+ * The configuration at the commit decides who votes; a joint configuration needs a majority in both halves. A
  * disk counts only if its incarnation is the one in the configuration.
  */
 final class CommittedIsDurable implements Observer {
@@ -49,7 +49,7 @@ final class CommittedIsDurable implements Observer {
         }
     }
 
-    /** Several configurations may have been in force during one event. */
+    /** Several configurations may have been current during one event. */
     private static List<Configuration> inForce(NodeView node, NodeStatus before, NodeStatus after) {
         List<Configuration> inForce = new ArrayList<>();
         inForce.add(before.configuration());

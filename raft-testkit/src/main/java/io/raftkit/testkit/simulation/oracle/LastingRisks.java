@@ -26,7 +26,7 @@ public final class LastingRisks {
     }
 
     /** Follows the advice of a failed snapshot, which an idle node does not repeat. It may fail in the application. */
-    public void mend(RaftNode node) {
+    public void repair(RaftNode node) {
         if (node.risks().stream().anyMatch(risk -> risk.kind() == Risk.Kind.SNAPSHOTS_FAIL)) {
             var unused = node.snapshot().whenComplete((taken, failure) -> {
                 if (failure != null) {

@@ -103,7 +103,7 @@ final class LivenessPhase {
         Supplier<Optional<String>> left = () -> lasting.among(nodes.stream()
                 .flatMap(node -> node.risks().stream())
                 .filter(risk -> !cluster.extension().checks(risk.kind())));
-        nodes.forEach(lasting::mend);
+        nodes.forEach(lasting::repair);
         if (left.get().isPresent()
                 && !run(WAITS_TO_AGREE, () -> left.get().isEmpty())
                 && LastingRisks.isOfOtherCluster(left.get().orElseThrow())) {

@@ -9,7 +9,7 @@ import java.util.function.UnaryOperator;
  * @param commands how many are sent in a step
  * @param hasSnapshots whether nodes take a snapshot before each restart, and compact their logs
  * @param hasFaults whether nodes also crash and are cut off
- * @param sendsEarly whether clients send the new version's commands before it is in force
+ * @param sendsEarly whether clients send the new version's commands before it is active
  * @param compared the part of a result, event or answer that must be equal
  */
 public record Conditions(

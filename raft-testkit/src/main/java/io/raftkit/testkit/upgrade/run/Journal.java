@@ -143,7 +143,7 @@ public final class Journal {
         Effect first = effects.computeIfAbsent(effect.index(), any -> effect);
         if (difference == null && differ(first.outputs(), effect.outputs())) {
             difference = """
-                    the command %s in entry %d has different effects while version %d is in force:
+                    the command %s in entry %d has different effects while version %d is active:
                       %s returned %s
                       %s returned %s
                     Change behaviour only once context.applicationVersion() has reached a higher version, keep the

@@ -144,7 +144,7 @@ public final class UpgradeRun {
         }
     }
 
-    /** The absent member keeps the recorded version in force at first. */
+    /** The absent member keeps the recorded version active at first. */
     private void resume(Sample sample) {
         sample.fill(servers, journal, conditions.hasSnapshots());
         journal.answers().forEach(answer -> oldQueries.add(answer.query()));
@@ -170,7 +170,7 @@ public final class UpgradeRun {
     private void finish() {
         steps.add("wait for the " + after);
         if (!servers.reach(() -> servers.running().stream().allMatch(Server::isInForce))) {
-            throw new Refusal("the " + after + " does not come into force:" + servers.problems(), null);
+            throw new Refusal("the " + after + " does not become active:" + servers.problems(), null);
         }
         isUpgraded = true;
         servers.settle();
@@ -258,7 +258,7 @@ public final class UpgradeRun {
         steps.add("take snapshots");
         for (Server server : servers.running()) {
             servers.failureOf("a snapshot at " + server, server.node().snapshot())
-                    // A version that drops a field of the state takes none until it is in force.
+                    // A version that drops a field of the state takes none until it is active.
                     .filter(cause -> isUpgraded || !cause.toString().contains("Snapshots and backups resume"))
                     .ifPresent(cause -> server.deployment().fail(server + " cannot take a snapshot", cause));
         }
