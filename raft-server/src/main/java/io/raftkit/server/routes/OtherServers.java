@@ -6,6 +6,7 @@ import io.raftkit.model.NodeId;
 import io.raftkit.server.http.HttpRequest;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.setup.Addresses;
+import io.raftkit.server.setup.ClusterFile;
 import io.raftkit.server.setup.ServerPlan;
 import io.raftkit.transport.netty.HostPort;
 import io.raftkit.transport.netty.tls.HttpsTrust;
@@ -130,10 +131,15 @@ public final class OtherServers {
         }
     }
 
-    /** The HTTP address of a server, if it is known. */
+    /**
+     * The HTTP address of a server, if it is known. The cluster file's default comes last, because the server may have
+     * been started with another address.
+     */
     public Optional<HostPort> address(NodeId server) {
-        return Optional.ofNullable(addresses.get(server))
-                .or(() -> advertised.apply(server).flatMap(OtherServers::parsed));
+        Optional<HostPort> listed = Optional.ofNullable(addresses.get(server));
+        return listed.filter(address -> !ClusterFile.isDefaultHttp(server, address))
+                .or(() -> advertised.apply(server).flatMap(OtherServers::parsed))
+                .or(() -> listed);
     }
 
     private static Optional<HostPort> parsed(String address) {

@@ -54,6 +54,12 @@ public record ClusterFile(Path path, List<ClusterNode> nodes) {
         return new ClusterFile(path, nodes);
     }
 
+    /** Whether this is the HTTP address that a node gets if the file lists none. */
+    public static boolean isDefaultHttp(NodeId id, HostPort address) {
+        return address.host().equals(Addresses.LOOPBACK)
+                && id.value().equals(Integer.toString(address.port() - FIRST_HTTP_PORT));
+    }
+
     /**
      * The node with this id.
      *
