@@ -146,7 +146,9 @@ public final class EventReporter implements RiskSource {
     public void reconfigured(Configuration configuration, boolean precedesRemoval) {
         availability.reconfigured(configuration, precedesRemoval);
         Object change = configuration.isJoint() ? ", joint with " + configuration.outgoing() : "";
-        info(LOG, "{} configuration: {}{}", settings, configuration.members(), change);
+        int version = configuration.levels().application();
+        Object ofVersion = version == 0 ? "" : ", application version " + version;
+        info(LOG, "{} configuration: {}{}{}", settings, configuration.members(), change, ofVersion);
         measurements.report(each -> each.configurationChanged(configuration));
         callListener(() -> listener.configurationChanged(configuration));
     }
