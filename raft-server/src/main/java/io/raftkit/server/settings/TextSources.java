@@ -22,6 +22,9 @@ public final class TextSources {
     /** {@link Properties#load} leaves a byte order mark in the first key: one character, or three if read as bytes. */
     private static final String BYTE_ORDER_MARK = "^(\uFEFF|\u00EF\u00BB\u00BF)";
 
+    /** The command line {@code raftkit} reads these, often in the shell that also starts a server. */
+    private static final List<String> OF_COMMAND_LINE = List.of("RAFTKIT_SERVER", "RAFTKIT_WITHOUT");
+
     private static final Map<String, Setting<?>> ALL = all();
 
     private TextSources() {}
@@ -100,7 +103,7 @@ public final class TextSources {
     public static void readEnvironment(GivenSettings given, Map<String, String> variables) {
         List<String> unknown = new ArrayList<>();
         new TreeMap<>(variables).forEach((name, value) -> {
-            if (name.startsWith(VARIABLES) && !value.isEmpty()) {
+            if (name.startsWith(VARIABLES) && !value.isEmpty() && !OF_COMMAND_LINE.contains(name)) {
                 Setting<?> setting = ALL.get(key(name.substring(VARIABLES.length())));
                 if (setting == null) {
                     unknown.add(name);
