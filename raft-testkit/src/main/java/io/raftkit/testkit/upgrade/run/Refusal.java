@@ -4,7 +4,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The new version does not start, stops, or does not become active. That need not have done any harm. */
+/** The new version does not start, stops, is outvoted, or does not become active. That may have done no harm. */
 final class Refusal extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -6,6 +6,7 @@ import io.raftkit.memory.MemoryLogStore;
 import io.raftkit.memory.MemoryNetwork;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.Incarnation;
+import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.runtime.SkippingLoops;
@@ -181,9 +182,15 @@ final class Servers implements AutoCloseable {
     }
 
     void await(String what, BooleanSupplier condition) {
-        if (!reach(condition)) {
-            throw new AssertionError("waited in vain for " + what + ":" + problems());
+        if (reach(condition)) {
+            return;
         }
+        for (Server server : running.values()) {
+            if (server.deployment().isNew() && server.node().health().cause() == NodeHealth.Cause.REPLICAS_DIFFER) {
+                throw new Refusal(server + " is outvoted, which stops the rollout:" + problems(), null);
+            }
+        }
+        throw new AssertionError("waited in vain for " + what + ":" + problems());
     }
 
     /** Waits for a request, and returns the cause if it fails. */
