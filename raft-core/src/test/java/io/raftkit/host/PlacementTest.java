@@ -13,6 +13,7 @@ import io.raftkit.deployment.LocalHost;
 import io.raftkit.deployment.Step;
 import io.raftkit.error.UnreachableException;
 import io.raftkit.fixtures.Text;
+import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.fixtures.VirtualHosts;
 import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.ClusterId;
@@ -139,6 +140,23 @@ class PlacementTest {
             start("n4", builder -> builder);
             run("n4", discard("n4", "n2", "n3"));
         }
+
+        hosts.await("no replica", () -> hosts.host("n4").stored().isEmpty());
+        assertVoters("n1", "n2", "n3");
+    }
+
+    @Test
+    void targetWaitsForALateOrderAndDeletesTheReplicaOfAnAbandonedMove() {
+        tap("n1").loseTo(N4, Message.ProposalResponse.class::isInstance); // orders are packed into these
+        var unused = hosts.host("n1").move(A, endpoint("n4"));
+        hosts.loop.pass(VirtualCluster.ELECTION_TIMEOUT.dividedBy(2));
+        assertThat(hosts.host("n4").stored()).isEmpty();
+
+        tap("n1").lose(message -> false);
+        while (!hosts.host("n4").isStored(A)) {
+            hosts.runTasks(1);
+        }
+        kill("n1");
 
         hosts.await("no replica", () -> hosts.host("n4").stored().isEmpty());
         assertVoters("n1", "n2", "n3");

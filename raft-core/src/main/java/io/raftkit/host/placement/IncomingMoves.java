@@ -91,7 +91,7 @@ final class IncomingMoves {
             issue(key, now);
         } else if (!isValid(key, request.ticket())) {
             refuse(key, "it has restarted or removed the replica since this move began");
-        } else if (creating.size() < MAX_CREATIONS) {
+        } else if (creating.size() < MAX_CREATIONS && !awaitsOrder(key)) {
             creating.put(group, key);
             var unused = provisional.expect(request.move()).whenComplete((nothing, failure) -> {
                 Optional<String> obstacle =
@@ -118,6 +118,15 @@ final class IncomingMoves {
     private boolean isValid(Key key, long number) {
         Ticket ticket = tickets.get(key);
         return ticket != null && ticket.number() == number;
+    }
+
+    /**
+     * Whether the move's order may still arrive. Without the order, this host would not delete the replica if the move
+     * failed. The wait is limited, because a host of 0.3.0 sends no order.
+     */
+    private boolean awaitsOrder(Key key) {
+        Ticket ticket = tickets.get(key);
+        return ticket != null && !provisional.hasOrder(key.move()) && !context.isOver(ticket.issuedAt(), 1);
     }
 
     /** Calls the application and the disk, so it runs off the loop. */

@@ -46,6 +46,10 @@ final class ProvisionalReplicas {
         return byGroup.containsKey(group);
     }
 
+    boolean hasOrder(long move) {
+        return moves.order(move).isPresent();
+    }
+
     /**
      * Stores the move's order, and completes on the loop when the replica may be created. A host of 0.3.0 sends no
      * order.
