@@ -341,7 +341,7 @@ public final class RaftNodeBuilder {
         return new RaftNode(runtime(HostServices.LONE));
     }
 
-    /** Replaces the effect of {@link #members} and {@link #joinAs}. */
+    /** Sets the initial members and the suffrage to join with, overriding {@link #members} and {@link #joinAs}. */
     RaftNodeBuilder beginning(List<Endpoint> endpoints, @Nullable Suffrage suffrage) {
         members = endpoints;
         joinAs = suffrage;
@@ -390,7 +390,10 @@ public final class RaftNodeBuilder {
         return log instanceof MemoryLogStore memory ? memory.snapshots() : new MemorySnapshotStore();
     }
 
-    /** A snapshot is of no use if it neither lets the node compact its log nor shortens the next start. */
+    /**
+     * The snapshot schedule if no policy is set. Snapshots are taken only on request if the state is on disk, or if a
+     * durable log has no snapshot store: they would neither allow log compaction nor shorten the next start.
+     */
     private SnapshotSchedule defaultSchedule(ApplicationState application, LogStore logStore) {
         boolean isUseless = application.isOnDisk() || (snapshots == null && logStore.isDurable());
         return isUseless ? SnapshotSchedule.ON_REQUEST : SnapshotSchedule.of(config, logStore.isDurable());

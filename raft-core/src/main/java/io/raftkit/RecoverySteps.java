@@ -193,7 +193,7 @@ final class RecoverySteps {
                 replicas.resume(plan == null ? setup.apply(group) : plan);
             }
         } catch (RuntimeException e) {
-            LOG.warn("{} keeps the replica of group {}, but has not started it again", settings, group, e);
+            LOG.warn("{} could not restart group {} after a failed step; its replica is kept", settings, group, e);
         }
         return failure;
     }

@@ -223,7 +223,10 @@ public final class StateMachines implements StateMachine {
         return part.toChange().apply(part.contextOf(context), content);
     }
 
-    /** The node normally does this when feature level 2 is activated, but cannot if a wrapper hides this object. */
+    /**
+     * From feature level 2 on, resets each state machine whose application version is not active yet. The node normally
+     * does this when level 2 is activated, but cannot if a wrapper hides this object.
+     */
     private void resetPartsNotInForce(ApplyContext context) {
         if (context.features() >= Levels.REVISED_RULES) {
             for (NamedMachine part : parts.values()) {
@@ -296,7 +299,7 @@ public final class StateMachines implements StateMachine {
             return part(first).machine().comparedPart(command, result);
         }
         if (!MachinePrefix.isApplied(result)) {
-            return result.slice(0, 1); // the status without the reason
+            return result.slice(0, 1); // compares only the status byte, not the text of the refusal
         }
         Bytes own = result.slice(1);
         Bytes compared = part(address).machine().comparedPart(address.contentOf(command), own);
@@ -373,7 +376,7 @@ public final class StateMachines implements StateMachine {
             return;
         }
         if (carried.firstLost() != 0 && !isRestoredByName) {
-            throw new StateMachineException("the snapshot is of a server without the state machine "
+            throw new StateMachineException("the snapshot was written by a server without the state machine "
                     + part.address().name() + ", whose state lacks the entries from " + carried.firstLost()
                     + " on: replace this member, and each one that has run without it. If all have, restore a backup,"
                     + " or accept the loss with StateMachines.restoredByName()");

@@ -78,7 +78,7 @@ public final class Candidacy implements AutoCloseable {
             }
             closed.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
-            LOG.debug("no longer waits for {}", name); // campaigns again unless closed
+            LOG.debug("interrupted while campaigning for {}", name); // campaigns again unless closed
         }
     }
 
@@ -97,7 +97,7 @@ public final class Candidacy implements AutoCloseable {
         } catch (InterruptedException e) {
             LOG.debug("the task of {} was interrupted", name);
         } catch (Exception | Error e) { // this process must campaign again even after an Error
-            LOG.warn("the task of {} has failed", name, e);
+            LOG.warn("the leader task of {} has failed, so this process gives up the leadership", name, e);
         } finally {
             synchronized (this) {
                 leading = null;

@@ -63,7 +63,8 @@ final class Connection {
             }
             if (claims.remove(request) != null) {
                 if (cause instanceof UndecidedException) {
-                    var unused = free(request); // the session keeps sending the request
+                    // The session keeps sending the request, so it may still be granted and must be released.
+                    var unused = free(request);
                 }
                 refused.accept(cause);
             }
@@ -303,8 +304,8 @@ final class Connection {
 
     private static long token(Bytes answer) {
         if (answer.length() != Long.BYTES) {
-            throw new InvalidRequestException("the answer is not one of Coordination.stateMachine():"
-                    + " if that has a name in this cluster, use Coordination.on(node.machine(name))");
+            throw new InvalidRequestException("the answer did not come from Coordination.stateMachine():"
+                    + " if that state machine has a name in this cluster, use Coordination.on(node.machine(name))");
         }
         return answer.longAt(0);
     }
@@ -321,7 +322,8 @@ final class Connection {
         if (claim.isRevoked) {
             held.giveUp(REVOKED);
         }
-        watch(session.remaining()); // first, because the next line may run code of the application
+        // Start the loss timer first, because completing the answer below may run application callbacks.
+        watch(session.remaining());
         if (!claim.answer.complete(held)) {
             held.close(); // the caller no longer waits for it
         } else if (isEnded) {

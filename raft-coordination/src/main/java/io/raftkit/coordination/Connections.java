@@ -57,7 +57,10 @@ final class Connections {
         this.sessionTimeout = sessionTimeout;
     }
 
-    /** Whether the cluster may answer later. The failed attempt to reach it took time, so a retry does not spin. */
+    /**
+     * Whether the failure is temporary, and the request can be retried at once. Such failures take time to occur, so
+     * retrying does not cause a busy loop.
+     */
     static boolean isTemporary(Throwable failure) {
         return failure instanceof RaftException e
                 && e.retry() != RaftException.Retry.NEVER

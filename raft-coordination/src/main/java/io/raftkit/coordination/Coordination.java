@@ -148,7 +148,9 @@ public final class Coordination implements AutoCloseable {
         checkSessionTimeout(sessionTimeout);
         RaftServer running = server.stateMachine(machine).start();
         Coordination started = new Coordination(running.node(), sessionTimeout, running);
-        started.connect(); // early: with members at feature level 1, the first session needs all of them up
+        // Open the session early: if members run at feature level 1, the cluster's first session can only be opened
+        // while all members are up.
+        started.connect();
         started.leaseWatch.start(); // replicates elapsed lease times, so that they survive restarts
         return started;
     }
@@ -161,7 +163,8 @@ public final class Coordination implements AutoCloseable {
      */
     public RaftServer server() {
         if (server == null) {
-            throw new IllegalStateException("this coordination uses the node or client that was passed to on(..)");
+            throw new IllegalStateException("there is no server, because this coordination uses the node or client"
+                    + " that was passed to on(..)");
         }
         return server;
     }

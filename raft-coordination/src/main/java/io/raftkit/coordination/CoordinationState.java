@@ -210,7 +210,7 @@ final class CoordinationState implements StateMachine {
                 default -> throw new InvalidRequestException("this server does not know the query " + kind);
             };
         } catch (IOException e) {
-            throw new InvalidRequestException("the query is incomplete");
+            throw new InvalidRequestException("the query is incomplete: it ends before its last field");
         }
     }
 

@@ -87,7 +87,7 @@ final class EventSubscription {
         try {
             listener.run();
         } catch (RuntimeException | Error e) {
-            LOG.warn("a listener has failed", e);
+            LOG.warn("a listener threw an exception; it still receives later events", e);
         }
     }
 

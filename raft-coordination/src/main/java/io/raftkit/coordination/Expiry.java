@@ -63,7 +63,10 @@ final class Expiry {
                 });
     }
 
-    /** Schedules a removal, because an entry may expire after this time. */
+    /**
+     * Schedules a removal for an entry that may expire after {@code time}, unless the leader's timers are known to
+     * work.
+     */
     void later(Duration time) {
         if (hasTimers) {
             return;

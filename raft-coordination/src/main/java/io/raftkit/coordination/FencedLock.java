@@ -116,7 +116,8 @@ public final class FencedLock {
             try {
                 return answer.get(Math.min(left, LEADER_CHECK_NANOS), TimeUnit.NANOSECONDS);
             } catch (TimeoutException e) {
-                left = Math.min(left - LEADER_CHECK_NANOS, deadline - link.nanoTime()); // also ends in virtual time
+                // Subtract each wait too, so that the loop ends even if a simulated clock stands still.
+                left = Math.min(left - LEADER_CHECK_NANOS, deadline - link.nanoTime());
             }
         }
         return answer.get(0, TimeUnit.NANOSECONDS);

@@ -117,7 +117,10 @@ public final class Held implements AutoCloseable {
         return isStoppedCleanly;
     }
 
-    /** Notes that a task holds this lock, and that it is closed when the task ends. */
+    /**
+     * Marks this lock as held by a leadership task. Such a lock is always closed when its task ends, so the task gets
+     * the full session timeout to stop after a loss.
+     */
     void belongsToTask() {
         isOfTask = true;
     }

@@ -103,7 +103,7 @@ public final class Leadership {
                 leadership.lost().join();
             } finally {
                 leadership.onLoss(() -> {});
-                Thread.interrupted(); // the listener may have to wait for something
+                Thread.interrupted(); // clears the interrupt flag, so that listener.lost() can block
                 listener.lost();
             }
         });

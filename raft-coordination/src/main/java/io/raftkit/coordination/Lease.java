@@ -41,7 +41,10 @@ public final class Lease implements AutoCloseable {
             return atLeast.isZero() ? atMost : longer(atMost, atLeast.plus(SLACK));
         }
 
-        /** How late the answer may be, so that the minimum holds even if the holder dies. */
+        /**
+         * The longest acceptable delay of the cluster's answer. After a longer delay, the lease could expire before its
+         * minimum duration has passed, if the holder then dies.
+         */
         Duration latestAnswer() {
             return longer(inCluster().minus(atLeast), SLACK);
         }
@@ -167,7 +170,8 @@ public final class Lease implements AutoCloseable {
         LeaseRequest request = new LeaseRequest(name, id, millis, isExtension, watch.measured(name), ThisProcess.NAME);
         return coordination.propose(request.encode(), result -> {
             if (result.longAt(0) == PermitTable.TOO_MANY) {
-                throw new OverloadedException("the cluster has " + LeaseTable.MAX_LEASES + " leases already");
+                throw new OverloadedException("the cluster has " + LeaseTable.MAX_LEASES + " leases already,"
+                        + " which is the maximum: try again when some have ended");
             }
             watch.heard(result.slice(Long.BYTES));
             return result.longAt(0);
@@ -269,7 +273,7 @@ public final class Lease implements AutoCloseable {
         });
     }
 
-    /** Whether another attempt may succeed. A release may be applied twice. */
+    /** Whether a failed release is worth retrying. A retry is safe, because releasing is idempotent. */
     private static boolean mayPass(Throwable failure) {
         return Connections.isTemporary(failure) || failure instanceof OverloadedException;
     }

@@ -50,7 +50,7 @@ final class LeaseTable {
     /** The refusal for a lease that has expired in log time, but whose expiry no monotonic clock has confirmed yet. */
     static final long UNMEASURED = -2;
 
-    /** Covers the step that the time of the log takes when a leader's wall clock was behind, and is corrected. */
+    /** A safety margin for the forward jump in log time when a leader's slow wall clock is corrected. */
     private static final long MARGIN_MILLIS = 60_000;
 
     /**
@@ -242,7 +242,10 @@ final class LeaseTable {
         return nanoTime.getAsLong() + TimeUnit.MILLISECONDS.toNanos(left.millis());
     }
 
-    /** The answer to {@link Messages#queryMeasured}. The time is rounded up, and not 0, which stands for no lease. */
+    /**
+     * The answer to {@link Messages#queryMeasured}: the remaining time by this replica's monotonic clock. The time is
+     * rounded up to at least 1 ms, because 0 would mean that there is no lease.
+     */
     Bytes measuredHere(String name) {
         Entry present = entries.get(name);
         if (present == null) {

@@ -26,7 +26,7 @@ record ListPage(List<LockUse> uses, String next, int seen) {
 
     private static final int FIXED_BYTES = 40;
 
-    /** The next lock of a table. */
+    /** A cursor into one table: the holders and waiters of its next lock, and an iterator over the later locks. */
     private record Head(List<LockUse> uses, Iterator<List<LockUse>> rest) {
         String lock() {
             return uses.get(0).lock();

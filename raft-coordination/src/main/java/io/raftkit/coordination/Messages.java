@@ -198,8 +198,8 @@ final class Messages {
     }
 
     /**
-     * Asks for the number of values that have a lifetime. A byte follows if leaders remove them by timers;
-     * earlier releases ignore the byte that asks for it.
+     * Asks for the number of map values that have a lifetime. The query ends with a flag, which earlier releases
+     * ignore. It asks the server to append a byte to the answer if leaders are known to expire values by timers.
      */
     static Bytes queryLifetimes() {
         return encode(QUERY_LIFETIMES, target -> target.writeBoolean(true));
@@ -278,7 +278,7 @@ final class Messages {
         try {
             fields.writeTo(new DataOutputStream(encoded));
         } catch (IOException e) {
-            throw new IllegalArgumentException("not a valid text: " + e.getMessage(), e);
+            throw new IllegalArgumentException("cannot encode a string of this request: " + e.getMessage(), e);
         }
         return Bytes.wrap(encoded.toByteArray());
     }

@@ -99,7 +99,7 @@ final class PermitTable {
     /** The permits in use, by name. */
     private final NavigableMap<String, Permits> permits = new TreeMap<>();
 
-    /** By session and request. */
+    /** The granted and queued requests, by session id and then by request number. */
     private final Map<Long, TreeMap<Long, Claim>> claims = new HashMap<>();
 
     private long lastToken;

@@ -192,7 +192,7 @@ public final class ReentrantFencedLock implements Lock {
         }
     }
 
-    /** Waits through interrupts, and keeps the interrupt flag. */
+    /** Waits uninterruptibly, and preserves the thread's interrupt flag. */
     private static <T> T join(CompletableFuture<T> answer) {
         try {
             return answer.join();

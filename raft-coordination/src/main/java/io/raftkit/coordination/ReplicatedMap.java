@@ -250,7 +250,10 @@ public final class ReplicatedMap<V> {
         return answer;
     }
 
-    /** The stored bytes, if a replacement has failed although they are an encoding of the expected value. */
+    /**
+     * Returns the stored bytes if a {@code replace} has failed only because they are a different encoding of the
+     * expected value. The command is then retried with these bytes. Otherwise empty.
+     */
     private Optional<Bytes> otherEncoding(Change change, Bytes written) {
         if (change.condition != Messages.IF_EQUAL || isDone(written)) {
             return Optional.empty();
@@ -259,7 +262,7 @@ public final class ReplicatedMap<V> {
             return stored(written.slice(1))
                     .filter(bytes -> codec.encode(codec.decode(bytes)).equals(change.expected));
         } catch (RuntimeException unreadable) {
-            return Optional.empty(); // so it is not the expected value
+            return Optional.empty(); // a value that the codec cannot decode is not the expected value
         }
     }
 

@@ -12,7 +12,7 @@ final class ThisProcess {
 
     private ThisProcess() {}
 
-    /** Asks the name service last, because it can take seconds. */
+    /** Finds the host name. Uses a DNS lookup only as a last resort, because that can take seconds. */
     private static String host() {
         Path linux = Path.of("/proc/sys/kernel/hostname");
         String windows = System.getenv("COMPUTERNAME");

@@ -124,7 +124,7 @@ final class AppendEntriesReader {
         return true;
     }
 
-    /** The rest of a response, which must end with the frame. */
+    /** Decodes the remaining fields of an AppendEntries response. They must end exactly at the end of the frame. */
     private Message response() {
         boolean success = number(SUCCESS) != 0;
         LogId match = logId(MATCH);
@@ -180,7 +180,7 @@ final class AppendEntriesReader {
         return isUnexpected ? LogId.ZERO : new LogId(ofTerm, index);
     }
 
-    /** The length of the records, which must end with the frame. */
+    /** Reads the length of the log records. They must end exactly at the end of the frame. */
     private int bytesOfRecords() {
         if (at == frameBytes) {
             return 0;

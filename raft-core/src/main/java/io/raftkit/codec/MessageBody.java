@@ -242,7 +242,7 @@ sealed interface MessageBody {
 
         @Override
         public void writePayload(int from, int to, ByteBuffer target) {
-            // there is none
+            // An acknowledgement has no payload.
         }
     }
 

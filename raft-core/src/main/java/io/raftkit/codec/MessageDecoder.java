@@ -161,7 +161,7 @@ final class MessageDecoder {
                         round,
                         WireValues.incarnation(message.getSender()),
                         new Levels(message.getFeatures(), message.getApplication()));
-            case UNRECOGNIZED -> throw new IllegalArgumentException("its kind is " + message.getKindValue());
+            case UNRECOGNIZED -> throw new IllegalArgumentException("unknown QuietV1 kind " + message.getKindValue());
         };
     }
 

@@ -50,7 +50,8 @@ public final class MessageReader {
         int count = piece.remaining();
         if (takenBytes == FINISHED || count > frameBytes - takenBytes) {
             throw new IllegalArgumentException(
-                    count + " more bytes of a frame of " + frameBytes + ", of which " + takenBytes + " were taken");
+                    count + " more bytes do not fit into a frame of " + frameBytes + " bytes, of which " + takenBytes
+                            + " were already read");
         }
         try {
             if (takenBytes == 0) {
@@ -102,7 +103,10 @@ public final class MessageReader {
         }
     }
 
-    /** Constructors in the model check their values and throw IllegalArgumentException. */
+    /**
+     * Wraps a decoding failure. That includes the IllegalArgumentException with which message constructors reject
+     * invalid values.
+     */
     private static MalformedMessageException malformed(Exception cause) {
         return MalformedMessageException.because("malformed message", cause);
     }

@@ -161,7 +161,7 @@ final class WireValues {
             case OUTCOME_UNREACHABLE -> Outcome.UNREACHABLE;
             // A newer version may have other outcomes. This one cannot tell whether the command was applied.
             case OUTCOME_UNKNOWN, UNRECOGNIZED -> Outcome.UNKNOWN;
-            case OUTCOME_UNSPECIFIED -> throw new IllegalArgumentException("there is no outcome");
+            case OUTCOME_UNSPECIFIED -> throw new IllegalArgumentException("a proposal response has no outcome");
         };
     }
 

@@ -33,7 +33,10 @@ final class BootstrapConflicts {
         }
     }
 
-    /** Returns whether the cluster that a server has or proposes begins from the same data as this server. */
+    /**
+     * Returns whether the cluster id {@code theirs} comes from the same backup as this server's data, or neither comes
+     * from a backup. Reports a conflict with {@code from} when it appears or disappears.
+     */
     boolean compareBackups(NodeId from, ClusterId theirs) {
         boolean isSame = RestoredMembers.haveSameBackup(server.configuration(), theirs);
         if (isSame ? withOtherBackup.remove(from) : withOtherBackup.add(from)) {

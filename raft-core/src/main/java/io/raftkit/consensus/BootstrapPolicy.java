@@ -6,7 +6,8 @@ import java.time.Duration;
  * When a server with empty stores may bootstrap a cluster.
  *
  * @param isAllowed false if it only ever becomes a member of an existing one
- * @param listening how long a server that lists only itself first waits for a call from its former cluster
+ * @param listening how long a server whose member list contains only itself waits before it bootstraps, in case a
+ *     member of its former cluster connects
  */
 public record BootstrapPolicy(boolean isAllowed, Duration listening) {
     /** Bootstraps as soon as all initial members agree. */

@@ -7,8 +7,8 @@ import io.raftkit.model.ClockReading;
  * the monotonic clock:
  *
  * <pre>
- *   ceiling   what the wall clock can show, going on from the latest time known here at up to twice the normal speed
- *   floor     the latest timestamp in the log, going on at nine tenths of the normal speed
+ *   ceiling   the highest allowed timestamp: advances at normal speed, or up to twice as fast to reach the wall clock
+ *   floor     the lowest allowed timestamp: advances from the latest timestamp in the log at 90% of normal speed
  * </pre>
  *
  * <p>So a wall clock that is ahead for a minute moves the time of commands by no more than a minute, and that time

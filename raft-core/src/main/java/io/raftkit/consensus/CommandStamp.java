@@ -24,12 +24,12 @@ public final class CommandStamp {
 
     private CommandStamp() {}
 
-    /** Whether a command gets a stamp at a level that has them. */
+    /** Whether a command needs a stamp, provided that the active feature level uses stamps. */
     public static boolean isNeeded(Bytes command, int checkedBy) {
         return checkedBy != Proposal.UNCHECKED || endsWithMark(command);
     }
 
-    /** The payload of the entry for a proposal, at the levels of that entry. */
+    /** The log payload for a proposal: its command, plus a stamp if needed. {@code levels} are those of the entry. */
     static Bytes payload(Proposal proposal, Levels levels) {
         Bytes command = proposal.command();
         if (levels.features() < Levels.REVISED_RULES || !isNeeded(command, proposal.checkedBy())) {
@@ -49,12 +49,12 @@ public final class CommandStamp {
         }
     }
 
-    /** The {@link Proposal#checkedBy} of a command from the log, at the levels of its entry. */
+    /** Reads the {@link Proposal#checkedBy} from a log payload. {@code levels} are those of its entry. */
     public static int checkedBy(Bytes logged, Levels levels) {
         return isStamped(logged, levels) ? logged.intAt(logged.length() - BYTES) : Proposal.UNCHECKED;
     }
 
-    /** A command from the log as it was proposed, at the levels of its entry. */
+    /** Removes the stamp, if any, from a log payload. {@code levels} are those of its entry. */
     public static Bytes strip(Bytes logged, Levels levels) {
         return isStamped(logged, levels) ? logged.slice(0, logged.length() - BYTES) : logged;
     }

@@ -87,7 +87,10 @@ final class Configurations {
         return history.peekLast();
     }
 
-    /** Whether the entry at {@code index} has the current configuration, or later entries have only raised levels. */
+    /**
+     * Whether the entry at {@code index} holds the current configuration, or one that differs from it only in the
+     * feature level or application version.
+     */
     boolean isCurrentExceptLevels(long index) {
         Configuration later = null;
         for (Iterator<At> fromLast = history.descendingIterator(); fromLast.hasNext(); ) {

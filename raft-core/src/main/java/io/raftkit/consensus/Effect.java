@@ -244,7 +244,10 @@ public sealed interface Effect {
         }
     }
 
-    /** Make it possible to send to these servers, which are members by the configuration of another member. */
+    /**
+     * Add the addresses of these servers to the transport. Another member's configuration lists them, but this server
+     * does not know them yet.
+     */
     record Discovered(List<Endpoint> servers) implements Effect {
         @Override
         public void accept(Visitor visitor) {
@@ -252,7 +255,7 @@ public sealed interface Effect {
         }
     }
 
-    /** This server is new, but the members that it was given belong to a cluster without it. */
+    /** This server has no data yet, and its configured members already form a cluster that does not include it. */
     record NotAMember(Configuration cluster) implements Effect {
         @Override
         public void accept(Visitor visitor) {

@@ -21,7 +21,7 @@ final class FailureDetector {
      */
     private static final int FACTOR_AFTER_SNAPSHOT = 5;
 
-    /** The count begins again with each contact, and when a voter becomes a spare. */
+    /** How long one member has been unresponsive. Reset by each contact, and when a voter becomes a spare. */
     private record Silence(long lastContact, boolean isOfVoter, long nanos) {}
 
     private final Server server;
@@ -51,7 +51,10 @@ final class FailureDetector {
         });
     }
 
-    /** Whether the member is silent, and has been so for this time, or will have been in {@code aheadNanos}. */
+    /**
+     * Whether the member has been unresponsive for {@code limit}, or will have been after another {@code aheadNanos}.
+     * Always false if the last contact was less than an election timeout ago.
+     */
     boolean reaches(NodeId id, Duration limit, long aheadNanos) {
         Silence silence = lasting(id);
         long needed = Math.max(limit.toNanos(), MIN_TIMEOUTS * server.electionTimeout());

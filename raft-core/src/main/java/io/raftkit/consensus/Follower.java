@@ -16,8 +16,8 @@ final class Follower extends Role {
     private static final long NEVER = Long.MAX_VALUE;
 
     /**
-     * Heartbeat intervals between a closed connection and a pre-vote: a leader that is alive sends a message within
-     * one.
+     * How many heartbeat intervals to wait after the connection to the leader has closed, before asking for pre-votes.
+     * A live leader sends a message within one interval.
      */
     private static final int HEARTBEATS_TO_CONFIRM = 1;
 
@@ -87,8 +87,9 @@ final class Follower extends Role {
     }
 
     /**
-     * If a candidate's log is behind ours, it cannot win. We may then hold the only complete log, so we campaign even
-     * as a learner: the candidate counts us as a voter, by a configuration that may be active.
+     * Notes whether the candidate's log is behind this server's, so that it cannot get this vote. This server may then
+     * hold the only complete log, so it campaigns even as a learner: the candidate's configuration counts it as a
+     * voter, and that configuration may be the active one.
      */
     @Override
     public Role onRequestPreVote(Message.RequestPreVote request) {
@@ -124,7 +125,9 @@ final class Follower extends Role {
                 server.outbox.send(peer, new QuietMessage.Wake());
             }
         } else if (peer.equals(leader) && suspectAt == NEVER && isLeaderOverdue()) {
-            deadline = server.electionDeadline(); // the earlier pre-vote avoids a split vote
+            // Restart the election timer, so that the pre-vote scheduled below comes first. That pre-vote avoids a
+            // split vote.
+            deadline = server.electionDeadline();
             askAfter(HEARTBEATS_TO_CONFIRM);
         }
         return this;
@@ -178,7 +181,10 @@ final class Follower extends Role {
         }
     }
 
-    /** A leader that sends {@link QuietMessage.Wake} has stepped down or restarted. */
+    /**
+     * Handles the messages of an idle (quiet) group. A {@link QuietMessage.Wake} from the leader means that it has
+     * stepped down or restarted, so it is treated like a closed connection.
+     */
     @Override
     public Role onQuietMessage(QuietMessage message) {
         NodeId from = server.sender();
@@ -340,7 +346,8 @@ final class Follower extends Role {
      */
     private void acknowledge(NodeId leader, Message.AppendEntries request, LogId match) {
         long durable = server.durableIndex();
-        boolean hasDurableEntry = durable >= server.log.base().index(); // not yet when a restored cluster begins
+        // False at the start of a restored cluster, until the log's base entry is durable.
+        boolean hasDurableEntry = durable >= server.log.base().index();
         if (match.index() <= durable || (request.entries().isEmpty() && hasDurableEntry)) {
             LogId known = match.index() <= durable ? match : server.log.at(durable);
             server.outbox.send(leader, withDiskStall(accepted(request, known)));

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The values of {@link io.raftkit.client.ClientOptions}, which does not show them to other packages. */
+/** The values of a {@link io.raftkit.client.ClientOptions}, in a form that other packages can read. */
 public record ClientSettings(
         NodeId name,
         @Nullable TlsOptions tls,
@@ -16,14 +16,14 @@ public record ClientSettings(
         long maxPendingBytes,
         Callbacks callbacks) {
 
-    /** Where the answers of a client complete their futures. */
+    /** Which threads complete the futures of a client, and therefore run the application's callbacks. */
     public enum Callbacks {
         OWN_THREAD,
         OWN_THREAD_IF_FEW,
         SHARED_THREADS
     }
 
-    /** A token that cannot block, so that a connection needs no thread to ask for it. */
+    /** Supplies a constant token. It never blocks, so the client calls it directly instead of on another thread. */
     public static final class FixedToken implements Supplier<String> {
         private final String token;
 

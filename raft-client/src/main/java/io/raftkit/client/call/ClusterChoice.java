@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * log indexes mean nothing in the new cluster.
  */
 final class ClusterChoice {
-    /** How many checks of the router the choice waits for silent servers. */
+    /** How long to wait for unresponsive servers, as a multiple of {@link Router#CHECK_INTERVAL}. */
     private static final int MAX_CHECKS = 5;
 
     private final Servers servers;
@@ -50,12 +50,12 @@ final class ClusterChoice {
         this.servers = servers;
     }
 
-    /** {@code NONE} until there is a choice. From any thread. */
+    /** The chosen cluster, or {@code NONE} until one is chosen. May be called from any thread. */
     ClusterId chosen() {
         return chosen;
     }
 
-    /** Takes the operator's choice, before the first call. */
+    /** Sets the cluster directly, without asking the servers. Call this before the first request. */
     void prescribe(ClusterId cluster) {
         chosen = cluster;
     }
@@ -101,7 +101,7 @@ final class ClusterChoice {
         members.put(cluster, named);
     }
 
-    /** Chooses if that is possible, after a server has answered or failed. */
+    /** Chooses a cluster if the answers so far allow that. Called after a server has answered or failed. */
     void review() {
         if ((!isOpen() && !isWaiting) || servers.isClosed()) {
             return;
@@ -145,7 +145,7 @@ final class ClusterChoice {
 
     private Set<ClusterId> candidates() {
         if (isWaiting && isOfHosts() && awaited().anyMatch(host -> !host.isLate())) {
-            return Set.of(); // a single host can overrule a majority
+            return Set.of(); // keep waiting: one more host may report a cluster that supersedes the majority's
         }
         Set<ClusterId> named = new HashSet<>(answers.values());
         named.removeIf(each -> answers.values().stream().anyMatch(other -> supersedes(other, each)));

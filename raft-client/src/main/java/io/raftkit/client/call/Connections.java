@@ -225,12 +225,12 @@ public final class Connections {
         return undeliveredBytes.get();
     }
 
-    /** Whether the callbacks are so far behind that the client must not read. */
+    /** Whether so many replies wait for their callbacks that the client must stop reading from its sockets. */
     boolean isBehind() {
         return undeliveredBytes() > MAX_UNDELIVERED_BYTES;
     }
 
-    /** Runs code of the application that may block. */
+    /** Runs application code that may block, such as the token supplier, on a separate thread. */
     void executeApart(Runnable task) {
         apart.execute(() -> {
             answers.lendClassLoader();

@@ -39,7 +39,7 @@ public final class GroupAttachment {
     private final boolean isListed;
     private final Servers servers;
 
-    /** Unsent calls that only this server may get. */
+    /** The unsent calls that are addressed to this server, and cannot be sent to another one. */
     private final CallQueue waiting = new CallQueue();
 
     private final SentCalls sent = new SentCalls();
@@ -47,7 +47,7 @@ public final class GroupAttachment {
     /** Null unless the group is attached, or being attached. */
     private @Nullable HostConnection host;
 
-    /** The number of the attachment; 0 until it was requested. */
+    /** The request number that identifies this attachment in ATTACH and DETACH frames; 0 until it is requested. */
     private long attachment;
 
     /** Whether opening waits for the next frame, which reports the leader. {@link ClusterChoice} needs the leader. */
@@ -68,7 +68,7 @@ public final class GroupAttachment {
     /** Why the last connection or attempt has ended; empty if one has succeeded since. Read on any thread. */
     private volatile String lastFailure = "";
 
-    /** The members that the server has named before the client had chosen its cluster. */
+    /** The member list that this server sent before the client had chosen its cluster. Processed after the choice. */
     private @Nullable Frame earlyMembers;
 
     private boolean hasGivenUp;
@@ -171,7 +171,7 @@ public final class GroupAttachment {
         }
     }
 
-    /** Takes a call that only this server may get. */
+    /** Accepts a call that is addressed to this server, and cannot be sent to another one. */
     void add(Call call) {
         connect();
         if (host == null) {
@@ -288,7 +288,8 @@ public final class GroupAttachment {
         if (silence() < checks) {
             return false;
         }
-        // A server of the first revision does not confirm that a long request is arriving.
+        // A server with the first protocol revision sends no keep-alives while it reads a long request, so allow it
+        // more time.
         Welcome welcome = host == null ? null : host.welcome();
         boolean mayBeReading = welcome != null
                 && welcome.revision() == ClientHandshake.FIRST_REVISION
@@ -387,12 +388,12 @@ public final class GroupAttachment {
         return attachment != 0;
     }
 
-    /** The attachment was requested with this number. */
+    /** Records the request number with which the client asks to attach, in order to match the server's reply. */
     void greeted(long number) {
         attachment = number;
     }
 
-    /** The server has a replica of this cluster. */
+    /** Called when the server has accepted the attachment, with the cluster id of its replica. */
     void opened(ClusterId named) {
         if (belongsTo(named)) {
             isOpen = true;
@@ -465,7 +466,7 @@ public final class GroupAttachment {
         }
     }
 
-    /** The attachment or the attempt has ended. */
+    /** Called when the attachment has ended, or the attempt to attach has failed. */
     void ended(Remedy next, String reason) {
         boolean wasOpen = isOpen();
         reset();

@@ -21,7 +21,7 @@ final class HighestIndex {
         }
     }
 
-    /** The client has chosen this cluster for the group. */
+    /** Records the cluster that the client has chosen for the group. */
     void belongTo(ClusterId chosen) {
         cluster = chosen;
     }
@@ -31,12 +31,12 @@ final class HighestIndex {
         return cluster;
     }
 
-    /** The cluster has ended. From any thread. */
+    /** Records that the client has closed the group, so the index is no longer needed. Thread-safe. */
     void end() {
         hasEnded = true;
     }
 
-    /** Whether this object can be forgotten, because its cluster has ended or no index was seen. */
+    /** Whether this object can be discarded, because the group was closed or no index was seen. */
     boolean isVoid() {
         return hasEnded || index == 0;
     }

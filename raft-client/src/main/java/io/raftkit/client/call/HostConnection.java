@@ -127,7 +127,10 @@ final class HostConnection {
         channel.open(token);
     }
 
-    /** Whether a connection that the {@link Balancer} has made to this server is needed. */
+    /**
+     * Whether to adopt a connection that the {@link Balancer} has opened to this server. That requires that no
+     * connection is open yet, and that the server is a host or a group is waiting to attach.
+     */
     boolean canUse(ClientChannel made) {
         Welcome welcome = made.welcome();
         return welcome != null && !isOpen() && (welcome.hasGroups() || !attached.isEmpty());
@@ -241,7 +244,9 @@ final class HostConnection {
             }
         }
         if (!isNeeded) {
-            close("it is a lone node, not a host of groups"); // a later attach would miss the first updates
+            // A standalone node sends its leader and members right after the handshake. If the connection stayed open,
+            // a later attachment would have missed them.
+            close("it is a lone node, not a host of groups");
         } else if (isOpen()) {
             client.log().resolved(toString());
         }
@@ -265,7 +270,7 @@ final class HostConnection {
         }
     }
 
-    /** The connection or the attempt has ended. */
+    /** Called when the connection has closed, or the attempt to connect has failed. */
     void ended(Remedy remedy, String reason) {
         boolean wasServing = hasGroups() || attached.values().stream().anyMatch(GroupAttachment::isOpen);
         boolean wasHost = hasGroups();
@@ -289,7 +294,8 @@ final class HostConnection {
         attached.clear();
         blocked.clear();
         for (GroupAttachment group : groups) {
-            // In a handshake, only a standalone node compares clusters.
+            // Only a standalone node refuses a handshake because of the cluster id, and it serves only the default
+            // group. For any other group, that refusal just means that the server does not have the group.
             boolean isOfOther = remedy == Remedy.NEW_CLIENT && !group.group().equals(DEFAULT);
             group.ended(isOfOther ? Remedy.NO_GROUP : remedy, reason);
         }

@@ -50,7 +50,7 @@ final class Lane {
         return slowTurns > 0;
     }
 
-    /** Gives the current thread the context class loader of the one that has created the client. */
+    /** Gives the current thread the context class loader of the thread that created the client. */
     void lendClassLoader() {
         Thread.currentThread().setContextClassLoader(loader);
     }

@@ -18,7 +18,7 @@ final class OwnThread {
     private final String name;
     private final boolean isByDefault;
 
-    /** Its queue holds at most the next turn of one lane. */
+    /** The executor's queue needs no limit: it serves one {@link Lane}, which submits one task at a time. */
     private final ThreadPoolExecutor executor = new ThreadPoolExecutor(
             1,
             1,
@@ -26,7 +26,7 @@ final class OwnThread {
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(),
             this::newThread,
-            (late, ended) -> newThread(late).start()); // fails a request that has raced with the close
+            (late, ended) -> newThread(late).start()); // a request that races with close must still be failed
 
     private volatile @Nullable Thread thread;
 
@@ -42,7 +42,9 @@ final class OwnThread {
             return null;
         }
         OwnThread own = new OwnThread(name, isByDefault);
-        own.executor.prestartCoreThread(); // inherits from the creator of the client, not from the shared loop
+        // Start the thread now, so that it inherits its thread context from the client's creator and not from the
+        // shared event loop.
+        own.executor.prestartCoreThread();
         return own;
     }
 

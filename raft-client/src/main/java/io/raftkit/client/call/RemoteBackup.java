@@ -163,7 +163,7 @@ public final class RemoteBackup implements BackupReceiver.Pieces {
     @Override
     public void close() {
         calls.servers().forget(onClose);
-        if (isServed) { // an earlier release would take another snapshot
+        if (isServed) { // a server that does not support backups would treat END_BACKUP as a snapshot request
             isServed = false;
             var unused = send(Requests.END_BACKUP);
         }

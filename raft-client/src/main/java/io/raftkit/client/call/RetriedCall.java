@@ -80,7 +80,7 @@ abstract class RetriedCall extends Call {
                 && (hadNoEffect || !request.kind().hasEffect());
     }
 
-    /** Doubles with each attempt. */
+    /** The delay before the next attempt: exponential backoff with jitter. */
     private Duration delay() {
         long longest = Math.min(LONGEST_DELAY.toNanos(), SHORTEST_DELAY.toNanos() << Math.min(attempt, 10));
         return withJitter(longest);

@@ -120,7 +120,7 @@ public final class Router {
         }
     }
 
-    /** Writes as many calls as a server takes now. */
+    /** Writes as many queued calls as the current server accepts now, after failing over if necessary. */
     void dispatch() {
         if (isLeaving || !present.isUsable()) {
             moveToNextUsable();
@@ -198,7 +198,7 @@ public final class Router {
         }
         if (wasOpen && server.equals(present)) {
             returnToSessions();
-            if (isChecking) { // for the group default also while idle, to keep learning of new members
+            if (isChecking) { // the default group reconnects even while idle, to keep learning of new members
                 list.all().forEach(GroupAttachment::connect);
             }
         }
@@ -251,10 +251,10 @@ public final class Router {
             isLeaderFresh = true;
             followLeader();
         }
-        dispatch(); // the server may have joined the cluster
+        dispatch(); // the server may have just joined the cluster, and so have become usable
     }
 
-    /** The leader may be a host whose address was not known when it was reported. */
+    /** Called after a member list has arrived. Retries the switch to the leader, whose address may be new. */
     void membersLearned() {
         if (present.isAtHost()) {
             followLeader();
@@ -350,7 +350,7 @@ public final class Router {
         }
         expireQueued(now);
         if (servers.group().equals(Frame.HOST)) {
-            return; // each call names its host
+            return; // each call to a host is addressed to one server, so there is no failover
         }
         stalls.check(present, hasTimedOut).forEach(this::leave);
         followLeader();

@@ -62,7 +62,8 @@ final class Search {
                         others.stream().flatMap(each -> each.problem().stream()),
                         awaited.stream().map(id -> "the client port of " + id + " is not known yet"))
                 .collect(Collectors.joining("; "));
-        // A misspelt name must not cost a requestTimeout whenever one host is down.
+        // Fail at once if the group was never seen and most hosts say that they do not have it. Otherwise a misspelt
+        // group name would wait for a whole requestTimeout whenever one host is down.
         boolean isUnlikely = servers.cluster().equals(ClusterId.NONE)
                 && awaited.isEmpty()
                 && denying.size() > others.size()

@@ -31,7 +31,7 @@ public final class ServerList {
         replaceUnnamed();
     }
 
-    /** Replaces the addresses without an id by the servers behind them, once these are found. */
+    /** Replaces each address without a node id, such as that of a load balancer, by the servers found behind it. */
     synchronized void replaceUnnamed() {
         List<Endpoint> found = addresses.balancer().found();
         List<GroupAttachment> next = new ArrayList<>(all);
@@ -42,7 +42,10 @@ public final class ServerList {
         }
     }
 
-    /** Until the members are known, any server that the caller names may be behind the balancer. */
+    /**
+     * Assumes that the server with this id is behind the load balancer, and adds it to the list. Does nothing if there
+     * is no load balancer, or the members are already known.
+     */
     synchronized void expect(NodeId id) {
         if (isBalanced() && configurationIndex == 0) {
             add(List.of(addresses.balancer().endpoint(id)));
@@ -53,7 +56,7 @@ public final class ServerList {
         return addresses.balancer().exists();
     }
 
-    /** The endpoints of those that have an id. */
+    /** The endpoints of the given servers, except for addresses whose node id is not known. */
     public static List<Endpoint> named(List<GroupAttachment> servers) {
         return servers.stream()
                 .map(GroupAttachment::server)

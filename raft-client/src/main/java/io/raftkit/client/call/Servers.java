@@ -152,12 +152,12 @@ public final class Servers {
         client.scheduleOnTimer(delay, task);
     }
 
-    /** Runs code of the application that may block. */
+    /** See {@link Connections#executeApart}. */
     void executeApart(Runnable task) {
         client.executeApart(task);
     }
 
-    /** Whether answers or deadlines depend on the current thread. */
+    /** Whether the current thread delivers answers or timeouts, so that blocking on the client would deadlock. */
     boolean isOwnThread() {
         return client.isOwnThread();
     }

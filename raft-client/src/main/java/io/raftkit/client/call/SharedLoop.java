@@ -46,7 +46,7 @@ final class SharedLoop {
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
             this::newWorker,
-            (late, ended) -> newWorker(late).start()); // fails a request that has raced with the last close
+            (late, ended) -> newWorker(late).start()); // a request that races with close must still be failed
 
     // Guarded by this object.
     private final Queue<Lane> ready = new ArrayDeque<>();
@@ -93,7 +93,7 @@ final class SharedLoop {
         }
     }
 
-    /** Returns whether the caller must have a runner started. */
+    /** Queues a lane, and returns whether the caller must arrange for a runner to start. */
     private synchronized boolean enqueue(Lane lane) {
         ready.add(lane);
         boolean mustStart = runners.isEmpty() && !isStartDue;
@@ -231,7 +231,7 @@ final class SharedLoop {
         }
     }
 
-    /** Only the thread itself uses its field. */
+    /** A thread that runs callbacks. No other thread accesses {@code runner}, so that field needs no lock. */
     private static final class Worker extends Thread {
         private @Nullable Runner runner;
 

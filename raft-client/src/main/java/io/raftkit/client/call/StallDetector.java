@@ -81,7 +81,7 @@ final class StallDetector {
         patience.accumulateAndGet(checks, Math::min);
     }
 
-    /** Returns the servers to leave, and begins a round if one is due. Once per check. */
+    /** Returns the stalled servers, and starts a probe round if one is due. Called once per router check. */
     List<Stall> check(GroupAttachment present, boolean hasTimedOut) {
         List<Stall> stalls = new ArrayList<>();
         if (checksSinceRound++ < LONGEST_PATIENCE && !reports.isEmpty()) {
@@ -97,7 +97,9 @@ final class StallDetector {
             beginRound(server -> true);
         } else if (checksSinceRound >= LONGEST_PATIENCE
                 && list.all().stream().anyMatch(each -> each.hasWaiting(patience() / 2, true))) {
-            beginRound(servers.client().balancer()::allowsOptionalSearch); // a watch may just have no events
+            // Only event requests are waiting, perhaps just because there are no events. So probe less often, and back
+            // off from servers that the load balancer does not lead to.
+            beginRound(servers.client().balancer()::allowsOptionalSearch);
         }
         return stalls;
     }
@@ -167,7 +169,7 @@ final class StallDetector {
         } else if (own == null) {
             return "";
         }
-        // The report may be older than the server's last word about the leader.
+        // The status report may be older than the server's latest leader update, so check both.
         if ((!hasLeader(own) && server.leader().isEmpty())
                 || (own.term() < theirs.term() && isUnchanged(server, own))) {
             return "it has lost contact with the leader";
@@ -198,7 +200,7 @@ final class StallDetector {
         return status.leader() != null && status.configuration().concerns(status.id());
     }
 
-    /** Asks one server for its status. A server has one at a time. */
+    /** Asks one server for its status. At most one probe per server is outstanding. */
     private final class Probe extends Call {
         private final GroupAttachment server;
         private final Map<GroupAttachment, NodeStatus> round = reports;

@@ -28,7 +28,7 @@ public interface Goal {
         return Duration.ofMinutes(1);
     }
 
-    /** The hosts that need not answer. */
+    /** The hosts that the operator has declared lost. The job does not need an answer from them. */
     default Set<NodeId> lost() {
         return Set.of();
     }

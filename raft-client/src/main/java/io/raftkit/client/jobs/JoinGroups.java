@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
  * Goal: the replicas that have asked to join their groups are voters or spares. The hosts may be of any release.
  *
  * @param joining the hosts of these replicas, for each group
- * @param withoutVote the groups in which they only need to serve
+ * @param withoutVote the groups in which these replicas only need to be healthy, and need not become voters
  */
 public record JoinGroups(Map<GroupId, List<NodeId>> joining, Set<GroupId> withoutVote) implements Goal {
     @Override
@@ -65,7 +65,7 @@ public record JoinGroups(Map<GroupId, List<NodeId>> joining, Set<GroupId> withou
         } else if (!replica.problem().isEmpty()) {
             plan.await(group.name(), replica.problem());
         } else if (!withoutVote.contains(group.name()) && !group.hasSpareOn(host)) {
-            if (member != null && member.suffrage() == Suffrage.OBSERVER) { // never promoted automatically
+            if (member != null && member.suffrage() == Suffrage.OBSERVER) { // no leader promotes an observer by itself
                 Step add = new Step.Add(group.name(), group.cluster(), member.endpoint());
                 plan.add(Task.of(
                         group.name(), "give " + host + " a vote", group.hosts().get(0), add));

@@ -50,12 +50,12 @@ public final class Plan {
         return List.copyOf(waits);
     }
 
-    /** One line for each reason, which names its groups. */
+    /** The problems recorded by {@link #block}: one line per reason, which lists the affected groups. */
     public List<String> obstacles() {
         return lines(obstacles);
     }
 
-    /** One line for each flaw, which names its groups. */
+    /** The warnings: one line per distinct text, which lists the affected groups. */
     public List<String> warnings() {
         return lines(warnings);
     }

@@ -28,8 +28,8 @@ import java.util.TreeSet;
  * <ol>
  *   <li>the fewest members of the group in its zone; a host without a zone is a zone of its own
  *   <li>the fewest failed attempts to give it this group
- *   <li>it has no spare of the group, which would be used up
- *   <li>it is catching up already, after an interrupted move
+ *   <li>the host does not hold a spare of the group, because choosing it would use up that spare
+ *   <li>the host already has a replica that is catching up, left by an interrupted move
  *   <li>the fewest groups
  *   <li>the fewest groups in common with the other members, so that many hosts share the work when one dies
  *   <li>the lowest id

@@ -105,7 +105,7 @@ public record RestoreGroups(
         }
     }
 
-    /** The refusal of a name that is taken. */
+    /** The error for restoring a backup under the name of an existing group. */
     public static InvalidRequestException exists(GroupId name) {
         return refusal(
                 "group " + name + " exists: remove it, restore it under another name, or leave it out with --missing");

@@ -40,7 +40,7 @@ public record Survey(SortedMap<NodeId, HostFacts> hosts, SortedMap<NodeId, Strin
         return new Survey(hosts, silent);
     }
 
-    /** The hosts that must be upgraded before a job can rely on their facts, or send them a step. */
+    /** The hosts that do not support job steps. They must be upgraded before a job can rely on their reports. */
     public List<NodeId> withoutSteps() {
         return hosts.values().stream()
                 .filter(host -> !host.knowsSteps())

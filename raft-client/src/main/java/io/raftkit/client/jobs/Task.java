@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param subject what it changes, such as "group orders-7"
  * @param action for the operator, such as "move from n1 to n4"
  * @param target the host that gets a replica, if another could be chosen after a failure
- * @param work must not block
+ * @param work starts the task; must not block
  */
 public record Task(
         String subject, String action, @Nullable NodeId target, Function<Hosts, CompletableFuture<Void>> work) {

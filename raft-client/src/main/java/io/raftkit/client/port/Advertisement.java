@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the node the address of its port, and collects those of the members. Not thread-safe. */
+/**
+ * Advertises the address of a node's client port through that node, and collects the client ports of the other members.
+ * Not thread-safe.
+ */
 public final class Advertisement {
     private final RaftNode node;
     private final HostPort own;
@@ -22,7 +25,10 @@ public final class Advertisement {
         this.own = own;
     }
 
-    /** The address for clients; empty if it has a wildcard, and no host is known to replace that. */
+    /**
+     * The address to advertise to clients. If {@code own} has a wildcard host, the host of the member's Raft address
+     * {@code ofMember} replaces it. Empty if that gives no usable address.
+     */
     public static Optional<HostPort> address(HostPort own, Optional<String> ofMember) {
         if (own.isReachable()) {
             return Optional.of(own);
@@ -31,7 +37,7 @@ public final class Advertisement {
             return ofMember.map(member -> new HostPort(HostPort.parse(member).host(), own.port()))
                     .filter(HostPort::isReachable);
         } catch (IllegalArgumentException e) {
-            return Optional.empty(); // the transport has addresses of another kind
+            return Optional.empty(); // the member's Raft address does not have the form host:port
         }
     }
 

@@ -39,7 +39,7 @@ public final class ClientAuthorizer implements RiskSource {
         policy.refresh();
     }
 
-    /** Null if the client may do nothing. */
+    /** The role of a client that presents this token; null if the client has no access at all. */
     @Nullable
     Role roleOf(String token) {
         return policy.roleOf(AccessPolicy.Port.CLIENT, token)

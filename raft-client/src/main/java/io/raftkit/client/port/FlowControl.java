@@ -49,7 +49,10 @@ final class FlowControl {
         return load == 0;
     }
 
-    /** Whether a request may be served. It is already counted, here and in the load of its group. */
+    /**
+     * Whether a request may be served. Its {@code cost} is already included in both the connection's load and
+     * {@code ofGroup}, the load of its group.
+     */
     boolean hasRoom(long ofGroup, int cost) {
         return !isShared
                 || (FairShare.allows(MAX_SHARED_LOAD, load, ofGroup, cost)
@@ -76,7 +79,9 @@ final class FlowControl {
 
     void readOrWait(Channel channel) {
         boolean isReading = channel.config().isAutoRead();
-        long limit = isShared ? MAX_SHARED_LOAD + 2L * Limits.MAX_FRAME_BYTES : Limits.MAX_LOAD; // refusals come first
+        // With many groups, this limit is above the one in hasRoom, so that requests are refused before reading stops
+        // for all groups.
+        long limit = isShared ? MAX_SHARED_LOAD + 2L * Limits.MAX_FRAME_BYTES : Limits.MAX_LOAD;
         if (isReading && (load > limit || !channel.isWritable())) {
             channel.config().setAutoRead(false);
         } else if (!isReading && load <= limit / 2 && channel.isWritable()) {

@@ -52,7 +52,7 @@ public final class PortLoop {
         channel.pipeline().addLast(new FrameDecoder(), client, new ConnectionErrorHandler(shared.log()));
     }
 
-    /** One write for each client, however its replies are spread over the batch. */
+    /** Sends a batch of replies. Groups them by client first, so that each client needs only one socket write. */
     private void send(List<ServedClient.Reply> batch) {
         List<ServedClient> answered = new ArrayList<>();
         for (ServedClient.Reply reply : batch) {

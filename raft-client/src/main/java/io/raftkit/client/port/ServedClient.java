@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 final class ServedClient extends ChannelInboundHandlerAdapter {
     private static final int OVERHEAD_BYTES = 128;
 
-    /** {@code from} is null if the request has reached no node. */
+    /** A reply that waits to be sent. {@code from} is null if the request was not passed to any group's node. */
     record Reply(
             ServedClient client, String group, @Nullable ServedGroup from, Frame frame, int load) {}
 
@@ -132,7 +132,7 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
         Bytes frame = (Bytes) message;
         if (!isWelcome) {
             greet(ctx, ClientHandshake.decodeHello(frame));
-        } else if (!frame.isEmpty()) { // otherwise a keep-alive
+        } else if (!frame.isEmpty()) { // an empty frame is only a keep-alive
             String group = protocol.groupOf(frame);
             Frame request = protocol.decode(frame);
             switch (request.kind()) {
@@ -185,7 +185,7 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
 
     private void attach(String name, long number) throws ProtocolViolationException {
         if (!protocol.canAttach(name)) {
-            throw new ProtocolViolationException("a client cannot attach to this group");
+            throw new ProtocolViolationException("cannot attach: invalid group name, or protocol 1 is in use");
         }
         detach(groups.get(name));
         RaftNode node = name.equals(Frame.HOST) ? null : server.node(name).orElse(null);
@@ -345,7 +345,7 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
         return end != null || !frames.isEmpty();
     }
 
-    /** Keeps a reply for {@link #sendReplies}, and returns whether it is the first. */
+    /** Queues a reply for {@link #sendReplies}, and returns whether no other reply was queued. */
     boolean collect(Reply reply) {
         unsent.add(reply);
         return unsent.size() == 1;

@@ -139,7 +139,10 @@ final class ServedGroup {
         return server.node(name).filter(node::equals).isEmpty();
     }
 
-    /** A node that has lost its leader gets no events, so its clients must follow them at another one. */
+    /**
+     * Fails the pending event requests if the node had no leader at two consecutive checks. Such a node receives no new
+     * events, so its clients must ask another server.
+     */
     void checkLeader() {
         boolean hasNoLeader = !followed.isEmpty() && node.status().leader() == null;
         if (hasNoLeader && hadNoLeader) {
@@ -154,7 +157,7 @@ final class ServedGroup {
                 .forEach(events -> events.completeExceptionally(new NotLeaderException(reason, null)));
     }
 
-    /** Ends the requests that have no effect, because the client has gone. */
+    /** Cancels the pending queries and event requests, because the client has gone. */
     void cancelAll() {
         List.copyOf(followed.values()).forEach(events -> events.cancel(false));
         List.copyOf(reads.values()).forEach(read -> read.cancel(false));
@@ -262,8 +265,8 @@ final class ServedGroup {
     }
 
     /**
-     * Only the leader knows for certain whether the cluster uses sessions. This server may be catching up, so the
-     * client must ask another one.
+     * Converts a refused command into {@code NotLeaderException} if this node is not the leader and has not seen
+     * sessions enabled. The node may just be catching up, so the client must ask another server.
      */
     private Throwable ofCommand(Throwable failure) {
         NodeStatus status = node.status();

@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
 public final class ClientHandshake {
     public static final int FIRST_REVISION = 0;
 
-    /** Servers name the members, report a new leader at once, and confirm that a long request is arriving. */
+    /**
+     * The protocol revision in which servers send the member list, report a new leader at once, and send keep-alives
+     * while a long request is arriving.
+     */
     public static final int REVISION = 1;
 
     /**
@@ -213,7 +216,7 @@ public final class ClientHandshake {
             byte version = source.readByte();
             if (version != VERSION) {
                 throw new ProtocolViolationException("the " + sender + " has version " + version
-                        + " of the protocol for clients, and this side " + VERSION);
+                        + " of the client protocol, but this process has version " + VERSION);
             }
             return content.read(source);
         } catch (IOException | IllegalArgumentException e) {

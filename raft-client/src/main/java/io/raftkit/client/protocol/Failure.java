@@ -112,7 +112,10 @@ public enum Failure {
                 + " this request: upgrade it, or use its HTTP port");
     }
 
-    /** Whether a retry would only add to the work of a busy state machine. The frame then has the value 1. */
+    /**
+     * Whether the client must not retry, because that would only add work for a busy state machine. The failure frame
+     * signals this with {@code value} 1.
+     */
     public static boolean forbidsRetry(Throwable failure) {
         return (failure instanceof OverloadedException overload && overload.isBacklog())
                 || (failure instanceof ReadTimeoutException timeout && timeout.wasBegun());
@@ -133,7 +136,7 @@ public enum Failure {
         return reply.body().length() <= 1
                 ? failure
                 : FailureCode.parse(reply.body().slice(1).toUtf8())
-                        .orElse(FailureCode.of(failure)) // a code of a later version
+                        .orElse(FailureCode.of(failure)) // fallback for a label that only a later version knows
                         .mark(failure);
     }
 

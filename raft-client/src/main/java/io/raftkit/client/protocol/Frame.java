@@ -145,7 +145,7 @@ public record Frame(Kind kind, long number, long value, String text, Bytes body)
         return Bytes.utf8((char) group.length() + group); // a name has at most 64 characters of ASCII
     }
 
-    /** The group of a frame of protocol 2, which is not empty. */
+    /** Reads the group name at the start of a protocol 2 frame. {@code encoded} must not be empty. */
     public static String groupOf(Bytes encoded) throws ProtocolViolationException {
         int length = encoded.at(0);
         if (length < 0 || length >= encoded.length()) {

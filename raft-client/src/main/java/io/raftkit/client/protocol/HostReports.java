@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /** Creates, encodes and decodes a {@link HostReport}. */
 public final class HostReports {
-    /** With this, the report of 10,000 failed groups fits into a frame. */
+    /** Limits the length of each problem text, so that a report of 10,000 failed groups fits into one frame. */
     private static final int MAX_PROBLEM_CHARACTERS = 400;
 
     private HostReports() {}
@@ -102,7 +102,7 @@ public final class HostReports {
             var unused = read(source);
             return version(source);
         } catch (IOException e) {
-            throw new IllegalArgumentException("the version of a host is incomplete", e);
+            throw new IllegalArgumentException("a host's report is truncated: cannot read its version", e);
         }
     }
 
@@ -112,7 +112,7 @@ public final class HostReports {
             var unused = read(source);
             return version(source).isEmpty() ? List.of() : RiskReports.read(source);
         } catch (IOException e) {
-            throw new IllegalArgumentException("the risks of a host are incomplete", e);
+            throw new IllegalArgumentException("a host's report is truncated: cannot read its risks", e);
         }
     }
 

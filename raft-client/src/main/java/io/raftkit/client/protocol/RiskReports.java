@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The risks that follow the version in the report of a server or host. */
+/** Encodes and decodes the list of risks, which comes after the version in the report of a server or host. */
 final class RiskReports {
 
     /** A description may quote any exception, and {@code writeUTF} takes at most 65,535 bytes. */

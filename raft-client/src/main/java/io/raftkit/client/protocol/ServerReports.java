@@ -116,7 +116,7 @@ public final class ServerReports {
             var unused = read(source);
             return versions(source);
         } catch (IOException e) {
-            throw new IllegalArgumentException("the versions of a server are incomplete", e);
+            throw new IllegalArgumentException("a server's report is truncated: cannot read its versions", e);
         }
     }
 
@@ -126,7 +126,7 @@ public final class ServerReports {
             var unused = read(source);
             return versions(source).isEmpty() ? List.of() : RiskReports.read(source);
         } catch (IOException e) {
-            throw new IllegalArgumentException("the risks of a server are incomplete", e);
+            throw new IllegalArgumentException("a server's report is truncated: cannot read its risks", e);
         }
     }
 

@@ -68,7 +68,7 @@ public record NodeViews(Map<String, Map<?, ?>> views) {
 
     private static boolean hasVotersOf(Configuration configuration, Map<?, ?> view) {
         return texts(view, "members").stream()
-                .filter(member -> !member.contains("(")) // other members have their suffrage in brackets
+                .filter(member -> !member.contains("(")) // non-voters have their suffrage in brackets
                 .map(NodeId::of)
                 .collect(Collectors.toSet())
                 .equals(configuration.voters());

@@ -151,7 +151,7 @@ public final class Verdict {
         return leader != null;
     }
 
-    /** Whether this verdict alone fails {@code status}. */
+    /** Whether the group has no known leader or no majority, which is enough to make {@code raftkit status} fail. */
     public boolean isAlarm() {
         return leader == null || kind() == Kind.NO_MAJORITY;
     }
@@ -180,7 +180,10 @@ public final class Verdict {
                         .thenComparingInt(each -> each.toleratedFailures().orElse(0))));
     }
 
-    /** The zone that has a majority of several voters. A server without a zone has the empty one. */
+    /**
+     * The zone that holds a majority of the voters, and at least two of them; empty if there is none. {@code zoneOf}
+     * returns an empty string for a server without a zone, and such servers form no zone.
+     */
     public static Optional<String> majorityZone(Collection<NodeId> voters, Function<NodeId, String> zoneOf) {
         List<String> zones = voters.stream().map(zoneOf).toList();
         return zones.stream()

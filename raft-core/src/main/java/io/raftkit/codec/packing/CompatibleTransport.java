@@ -40,10 +40,13 @@ import org.slf4j.LoggerFactory;
 public final class CompatibleTransport implements Transport, RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger(CompatibleTransport.class);
 
-    /** The request number of a packed message. Random, and part of the wire format. */
+    /**
+     * The request number that marks a {@link ProposalResponse} as the wrapper of another message. An arbitrary
+     * constant, and part of the wire format.
+     */
     private static final long PACKED = 0x5c3e_91d7_a40b_62f8L;
 
-    /** The kinds of 0.1.0, apart from {@link ProposalResponse}. */
+    /** The message types that RaftKit 0.1.0 had, apart from {@link ProposalResponse}. Every transport supports them. */
     private static final Set<Class<?>> FIRST_KINDS = Set.of(
             Message.RequestPreVote.class,
             Message.PreVoteResponse.class,
@@ -65,8 +68,8 @@ public final class CompatibleTransport implements Transport, RiskSource {
             Message.Removed.class);
 
     /**
-     * The outcomes of 0.1.0, and those that occur only if the transport has the additions of 0.2.0: a limit on
-     * payloads, requests of sessions, and requests of administrators.
+     * The outcomes that are sent without a wrapper. These are the outcomes of RaftKit 0.1.0, and those that occur only
+     * if the transport supports the additions of 0.2.0: payload limits, session requests and administrative requests.
      */
     private static final Set<Outcome> PLAIN_OUTCOMES = EnumSet.of(
             Outcome.APPLIED,
@@ -81,7 +84,7 @@ public final class CompatibleTransport implements Transport, RiskSource {
             Outcome.INVALID,
             Outcome.UNREACHABLE);
 
-    /** The kinds that hosts of 0.3.0 need of each other, to keep groups quiet and to move them. */
+    /** The message types that hosts running RaftKit 0.3.0 exchange, for idle groups and for moving groups. */
     private static final Set<Class<?>> FIRST_KINDS_OF_HOSTS = Set.of(
             HostMessage.IsHost.class,
             HostMessage.Beat.class,
@@ -98,8 +101,8 @@ public final class CompatibleTransport implements Transport, RiskSource {
     private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     /**
-     * Whether the transport has delivered a host message without packing. If so, the host messages of 0.3.0 are sent
-     * unpacked too, because the peer may be too old to unpack them.
+     * Whether the transport has delivered a host message that was not wrapped in a {@link ProposalResponse}. If so, the
+     * {@link #FIRST_KINDS_OF_HOSTS} are sent unwrapped too, because the peer may be too old to unwrap them.
      */
     private volatile boolean knowsHosts;
 
@@ -114,7 +117,9 @@ public final class CompatibleTransport implements Transport, RiskSource {
 
     private boolean isKnown(Message message) {
         if (message instanceof HostMessage.Placing) {
-            return false; // also sent to hosts of 0.3.0, which would warn of an unknown message
+            // Always wrap this type: a host running 0.3.0 drops the wrapper, but would log a warning about an unknown
+            // message type.
+            return false;
         }
         boolean isKnownToAll = message instanceof ProposalResponse response
                 ? PLAIN_OUTCOMES.contains(response.outcome())
@@ -125,7 +130,8 @@ public final class CompatibleTransport implements Transport, RiskSource {
     }
 
     /**
-     * Packs a message. Sets the receiver as the request's origin, because a node forwards responses for other origins.
+     * Wraps a message in a {@link ProposalResponse}. Names the receiver as the origin of the request, because a node
+     * would forward a response that has another origin.
      */
     private static Envelope pack(NodeId to, Envelope envelope) {
         Bytes content = MessageCodec.encode(envelope).toBytes();
@@ -226,7 +232,7 @@ public final class CompatibleTransport implements Transport, RiskSource {
         public void receive(NodeId from, Envelope envelope) {
             if (envelope.message() instanceof ProposalResponse response
                     && response.request().number() == PACKED) {
-                // The transport has seen only the outer group and cluster, so those count.
+                // Use the wrapper's group and cluster, not those inside it: the transport has seen only the wrapper's.
                 unpack(from, response.result())
                         .map(message -> new Envelope(envelope.group(), envelope.cluster(), message))
                         .ifPresent(unpacked -> receiver.receive(from, unpacked));
