@@ -88,7 +88,7 @@ final class FlightRecorder {
     private final String node;
     private final String group;
 
-    /** Begun when the leader was lost; null while there is one. */
+    /** The event for the election in progress; null while this node knows a leader. */
     private @Nullable Election election;
 
     private long term;
@@ -99,7 +99,7 @@ final class FlightRecorder {
         this.group = group;
     }
 
-    /** The election lasts from the loss of a leader until the next one is known. */
+    /** Records an election event, which lasts from the loss of a leader until the next leader is known. */
     void roleChanged(NodeStatus status) {
         if (election == null && (status.leader() == null || status.term() > term)) {
             election = new Election();

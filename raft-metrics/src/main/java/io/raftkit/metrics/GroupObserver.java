@@ -36,7 +36,8 @@ final class GroupObserver implements NodeObserver {
     void alsoReportTo(NodeObserver observer) {
         own = observer;
         if (!observer.equals(NONE)) {
-            node.observe(this); // repeats the present role and configuration
+            // Registering again makes the node report its current role and configuration, which the new observer needs.
+            node.observe(this);
         }
     }
 

@@ -55,7 +55,7 @@ public final class MeterObserver implements NodeObserver {
             .mapToObj(micros -> Duration.ofNanos(TimeUnit.MICROSECONDS.toNanos(micros)))
             .toArray(Duration[]::new);
 
-    /** What a node reports to {@link #heldUp}. */
+    /** The descriptions of slow application code that a node passes to {@link #heldUp}. */
     private static final List<String> APPLICATION_CODE = List.of("the state machine or a callback", "the listener");
 
     private record FailureMeters(Timer ofReason, Counter all) {}
@@ -73,7 +73,10 @@ public final class MeterObserver implements NodeObserver {
     /** The timers of requests that succeed. */
     private final Map<Request, Timer> answered = new EnumMap<>(Request.class);
 
-    /** By the name of the failure's class. An overloaded node or a deposed leader fails many requests at once. */
+    /**
+     * The meters of failed requests, by the name of the exception class. They are cached, because an overloaded node or
+     * a deposed leader fails many requests at once.
+     */
     private final Map<Request, Map<String, FailureMeters>> failed = new EnumMap<>(Request.class);
 
     private final DistributionSummary entries;
@@ -141,8 +144,8 @@ public final class MeterObserver implements NodeObserver {
     }
 
     /**
-     * Counts failures of any kind. Exists from the start, unlike the per-reason histograms, of which there are too
-     * many.
+     * The counter of failed requests, whatever the reason. It is registered at the start. The histograms for each
+     * reason are too many for that, and are registered at their first failure.
      */
     private Counter failures(Request request) {
         return counter("raftkit.requests.failed", Tags.of("request", RaftMetrics.nameOf(request)));

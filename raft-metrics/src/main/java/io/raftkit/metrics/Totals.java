@@ -140,7 +140,7 @@ final class Totals {
         return differences.getOrDefault(id, 0L);
     }
 
-    /** An empty queue without a limit if no group has one of this name. */
+    /** The fullest queue with this name and peer; an empty queue without a limit if no group has one. */
     Queue queue(String name, String peer) {
         Queue queue = fullest.get(new QueueName(name, peer));
         return queue == null ? new Queue(name, Optional.empty(), 0, 0) : queue;

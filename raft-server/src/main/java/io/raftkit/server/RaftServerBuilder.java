@@ -183,8 +183,8 @@ public final class RaftServerBuilder {
     }
 
     /**
-     * Replaces the default, token-based rules for which nodes may join. A member that was added then has no deadline
-     * for its first connection.
+     * Replaces the default, token-based rules for which nodes may join. With custom rules, the server does not
+     * remove a member that was added but has not connected within an hour.
      */
     public RaftServerBuilder admission(Admission value) {
         return with(Settings.ADMISSION, value);

@@ -82,7 +82,8 @@ final class ServedHost implements Served {
         this.application = application;
         this.config = spec.application().config();
         this.transport = spec.network().transport();
-        // A host that was removed from a group may join it again with a new replica. Leaders refuse the old one.
+        // No host is refused for having been removed: a host that was removed from a group may join it again with a new
+        // replica. Leaders refuse the old replica.
         this.admission = security.admission(host -> false);
         this.groups = new ServedGroups(spec.id(), spec.application().routes());
         StoreSpec.Directory wanted = spec.stores().directory();

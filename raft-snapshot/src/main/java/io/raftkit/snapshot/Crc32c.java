@@ -17,7 +17,7 @@ final class Crc32c {
     private static final int ONE = 1 << 31;
     private static final int LOG_BITS_PER_BYTE = 3;
 
-    /** Element i is x to the power of 2^i, for all lengths in bits. */
+    /** Element i is x to the power of 2^i. There are enough elements for any byte length that fits in a long. */
     private static final int[] SQUARES = new int[Long.SIZE + LOG_BITS_PER_BYTE];
 
     static {
@@ -27,7 +27,10 @@ final class Crc32c {
         }
     }
 
-    /** The factor for a full chunk, which is the most frequent length. */
+    /**
+     * The power of x by which appending a full chunk multiplies a checksum. Precomputed, because that is the most
+     * frequent length.
+     */
     private static final int BY_A_CHUNK = byBytes(SnapshotFormat.CHUNK_BYTES);
 
     private Crc32c() {}

@@ -46,7 +46,7 @@ final class DamagedSnapshots extends DamageRecord implements SnapshotHeaders {
     /** Records a corrupt file. Ignores a deleted file, which an open stream may still have been reading. */
     synchronized void add(Path file, DamagedSnapshotException damage) {
         if (Files.exists(file) && damaged.add(file)) {
-            LOG.warn("Ignoring a snapshot: {}", damage.getMessage());
+            LOG.warn("Ignoring a corrupt snapshot: {}", damage.getMessage());
             report(String.valueOf(damage.getMessage()));
         }
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The node that uses a directory of snapshots, if any does, and its lock. Guarded by the store. */
+/** Records which node uses a snapshot directory, and holds the directory's lock. Guarded by the store. */
 final class DirectoryClaim {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryClaim.class);
 

@@ -394,7 +394,8 @@ public final class FileSnapshotStore implements SnapshotStore, CheckpointStore, 
         try {
             for (Path file : files.newestFirst()) {
                 if (damaged.isWatched() && damaged.contains(file)) {
-                    continue; // found just now: the next snapshot sets it aside
+                    // This file was only just found to be corrupt. It is moved to damaged-N after the next snapshot.
+                    continue;
                 }
                 if (kept == keep) {
                     delete(file);

@@ -173,7 +173,7 @@ public final class PersistentMap<K extends Comparable<? super K>, V> implements 
         earlier.visitUnshared(root, visitor);
     }
 
-    @SuppressWarnings("ReferenceEquality") // equals would visit all of a value
+    @SuppressWarnings("ReferenceEquality") // equals would traverse the whole value
     private void visitUnshared(@Nullable Node<K, V> other, BiConsumer<K, V> visitor) {
         Node<K, V> own = other == null ? null : find(other.key);
         if (other != null && other != own) {
@@ -191,7 +191,7 @@ public final class PersistentMap<K extends Comparable<? super K>, V> implements 
         return frozen == root && isDeclared ? this : new PersistentMap<>(frozen, true);
     }
 
-    @SuppressWarnings("ReferenceEquality") // a frozen copy is equal to its original
+    @SuppressWarnings("ReferenceEquality") // only identity tells a frozen copy from its original
     private static <K, V> @Nullable Node<K, V> frozen(
             @Nullable Node<K, V> node, UnaryOperator<K> keys, UnaryOperator<V> values) {
         if (node == null || node.isTreeFrozen) {

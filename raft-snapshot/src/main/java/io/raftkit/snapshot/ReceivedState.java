@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
  * state machine can hard-link those files. Thread-safe.
  */
 final class ReceivedState {
-    /** More than for chunks, so that a slow sync does not stop the transfer. A rate limit keeps the syncs small. */
+    /**
+     * How much of a received file may be unsynced before a write waits for the disk. This is higher than the limit for
+     * chunks, so that a slow sync does not stall the transfer. A rate limit keeps the syncs small.
+     */
     private static final long MOST_UNSYNCED_BYTES = 32 << 20;
 
     private final ChunkOutput chunks;
@@ -105,7 +108,8 @@ final class ReceivedState {
         if (count == room) {
             expectListedFiles();
             if (!expected.isEmpty()) {
-                chunks.sync(); // without the index, the files are of no use after a crash
+                // Make the file index durable first: without it, the listed files cannot be resumed after a crash.
+                chunks.sync();
             }
         }
         return count;

@@ -150,7 +150,7 @@ final class SnapshotFiles {
                     return Optional.of(owner);
                 }
             } catch (DamagedSnapshotException e) {
-                // The next one may be intact.
+                // Skip a file with a corrupt header: an older snapshot may still name the owner.
             }
         }
         return Optional.empty();
@@ -203,7 +203,7 @@ final class SnapshotFiles {
                     Files.deleteIfExists(file);
                 }
             } catch (NoSuchFileException e) {
-                return; // another thread was faster
+                return; // another thread has already deleted the directory
             }
             Files.deleteIfExists(linked);
         }

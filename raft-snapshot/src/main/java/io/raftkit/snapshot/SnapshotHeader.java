@@ -62,7 +62,7 @@ record SnapshotHeader(
     /** A node of a Raft group. */
     record Owner(GroupId group, NodeId node) {
         private Bytes encode() {
-            return Bytes.utf8(group + "/" + node); // no group contains a slash
+            return Bytes.utf8(group + "/" + node); // unambiguous, because group names contain no slash
         }
 
         private static Owner decode(Bytes encoded) {
@@ -214,7 +214,7 @@ record SnapshotHeader(
 
         SnapshotHeader header(int crc, int length) {
             if (place == null || configuration == null || codec == null) {
-                throw new IllegalArgumentException("a section is missing");
+                throw new IllegalArgumentException("a required section of its header is missing");
             }
             LogId lastIncluded = new LogId(place.getLong(), place.getLong());
             long timestamp = place.getLong();

@@ -59,7 +59,7 @@ final class ListedPairs implements Pairs {
         private final String prefix;
         private final Predicate<Bytes> isShown;
 
-        /** Keys up to this one are no longer needed. */
+        /** The list has passed all keys up to this one, so their old values need not be saved. */
         private String reached;
 
         /** The old values of keys that have changed since the list began; empty if the key had no value. */

@@ -109,8 +109,8 @@ public final class Queries {
     }
 
     /**
-     * Whether a pair in the result is due to expire by {@code second}, and remains only because no command was applied
-     * since.
+     * Whether a pair in the result expires at or before {@code second}. Such a pair is still returned if no command has
+     * advanced the time of the log since.
      */
     static boolean isOverdue(Bytes result, long second) {
         long first = result.equals(ABSENT) ? 0 : result.longAt(1);

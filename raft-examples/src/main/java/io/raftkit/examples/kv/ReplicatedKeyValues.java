@@ -33,7 +33,8 @@ public final class ReplicatedKeyValues implements KeyValues {
     }
 
     /**
-     * A client with different limits. The outcome of a write is known if another leader is elected within its limit.
+     * A client with separate time limits for reads and writes. If the leader fails during a write, the client still
+     * learns the outcome, provided that a new leader is elected within {@code writeLimit}.
      *
      * @param readLimit time after which a read fails
      * @param writeLimit time after which a write fails
@@ -70,7 +71,8 @@ public final class ReplicatedKeyValues implements KeyValues {
                     ? delete(write.key()).thenApply(existed -> Written.of(existed ? Outcome.DONE : Outcome.ABSENT))
                     : write(Commands.set(write.key(), value)).thenApply(Written::decode);
         }
-        // A node of a new cluster, or one that catches up, knows the version in use only after a read.
+        // A node that has just started or is catching up may not know the active application version yet. After a
+        // linearizable read it does.
         return isVersionInUse()
                 ? writeByVersion(write)
                 : readOnce(Queries.size()).thenCompose(size -> writeByVersion(write));
@@ -127,8 +129,8 @@ public final class ReplicatedKeyValues implements KeyValues {
     }
 
     /**
-     * Completes on another thread, because the node's thread could not apply commands while the caller handles many
-     * pairs.
+     * Moves the caller's continuation off the node's thread, which could not apply commands while the caller processes
+     * many pairs.
      */
     private static CompletableFuture<Bytes> async(CompletableFuture<Bytes> answer) {
         return answer.thenApplyAsync(Function.identity());

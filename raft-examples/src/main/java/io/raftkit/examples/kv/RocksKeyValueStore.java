@@ -36,7 +36,7 @@ public final class RocksKeyValueStore extends RocksDbStateMachine {
         private final ColumnFamily entries;
         private final ColumnFamily counters;
 
-        /** RocksDB only estimates the number of its keys. */
+        /** The number of keys. It is counted here, because RocksDB provides only an estimate. */
         private int size;
 
         RocksPairs(Function<String, ColumnFamily> families) {
@@ -51,7 +51,10 @@ public final class RocksKeyValueStore extends RocksDbStateMachine {
                     Bytes.wrap(ByteBuffer.allocate(Integer.BYTES).putInt(size).array()));
         }
 
-        /** UTF-16, whose bytes have the order of strings, as in the other stores. Those of UTF-8 do not. */
+        /**
+         * Encodes a key as UTF-16, so that RocksDB sorts keys like {@link String#compareTo}, as the other stores do.
+         * UTF-8 bytes would sort differently.
+         */
         private static Bytes encode(String key) {
             ByteBuffer bytes = ByteBuffer.allocate(key.length() * Character.BYTES);
             bytes.asCharBuffer().put(key);

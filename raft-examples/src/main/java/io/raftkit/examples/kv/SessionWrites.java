@@ -20,7 +20,7 @@ final class SessionWrites {
 
     private final RaftNode node;
 
-    /** The session or the attempt to open one, null if that failed. Guarded by this object. */
+    /** The open session, or the attempt to open one, which completes with null if it fails. Guarded by this object. */
     private @Nullable CompletableFuture<@Nullable Session> present;
 
     SessionWrites(RaftNode node) {
@@ -31,7 +31,9 @@ final class SessionWrites {
     CompletableFuture<Bytes> propose(Bytes command, Duration limit) {
         CompletableFuture<@Nullable Session> opening = session();
         Session open = opening.getNow(null);
-        if (open != null) { // needs no timer; an exception fails the result, as below
+        // The session is open, so there is no wait to time out. thenCompose turns an exception from propose into a
+        // failed future.
+        if (open != null) {
             return opening.thenCompose(same -> open.propose(command, limit));
         }
         long start = System.nanoTime();

@@ -33,7 +33,10 @@ final class State {
     private static final String ANSWER = "a";
     private static final String EXPIRY = "e";
 
-    /** How long the result of a write is kept for its id. All nodes must agree on this, and on the next two. */
+    /**
+     * How long the result of a write is kept, so that a retry with the same id gets that result. This constant,
+     * {@link #MAX_ANSWERS} and {@link #MAX_REMOVED} must be the same on all nodes.
+     */
     static final int ANSWER_SECONDS = 600;
 
     /** The limit for stored results. Each takes up to 400 bytes of heap, 64 MiB in total. */
@@ -45,7 +48,10 @@ final class State {
      */
     private static final int MAX_REMOVED = 200;
 
-    /** The seconds in expiry keys wrap around after an hour, because MapDB never reuses the space between old keys. */
+    /**
+     * Expiry keys contain the second modulo this period, so that the same key range is used again every hour. With
+     * ever-growing keys, MapDB would never reuse the space between old keys.
+     */
     private static final int WRAP_SECONDS = 3600;
 
     private static final long MICROS_PER_SECOND = 1_000_000;
@@ -158,7 +164,7 @@ final class State {
         }
     }
 
-    /** Returns whether the entry existed and had not expired. */
+    /** Removes an entry, and returns whether it existed and had not expired. */
     private boolean removeEntry(String key) {
         long expiry = forgetExpiry(key);
         boolean existed = map.remove(key);
@@ -166,7 +172,7 @@ final class State {
         return existed && !isExpired(expiry);
     }
 
-    /** Returns the expiry of the current entry; 0 for never. */
+    /** Removes the expiry key of the entry under {@code key}, and returns the entry's expiry time; 0 for never. */
     private long forgetExpiry(String key) {
         Bytes stored = expiries == 0 ? null : map.get(key);
         long expiry = stored == null ? 0 : Pair.expiryIn(stored);

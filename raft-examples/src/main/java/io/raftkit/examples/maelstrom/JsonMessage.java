@@ -46,7 +46,7 @@ record JsonMessage(String src, String dest, ObjectNode body) {
         try {
             return (JSON.writeValueAsString(line) + "\n").getBytes(StandardCharsets.UTF_8);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a JSON tree can be written", e);
+            throw new IllegalStateException("cannot encode the message as JSON", e);
         }
     }
 }

@@ -81,7 +81,7 @@ final class LinKv {
         try {
             return Bytes.utf8(CANONICAL.writeValueAsString(CANONICAL.treeToValue(value, Object.class)));
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("parsed JSON can be written", e);
+            throw new IllegalStateException("cannot encode a key or value as JSON", e);
         }
     }
 
@@ -89,7 +89,7 @@ final class LinKv {
         try {
             return CANONICAL.readTree(value.toUtf8());
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("stored values are JSON", e);
+            throw new IllegalStateException("a stored value is not valid JSON", e);
         }
     }
 }

@@ -59,7 +59,8 @@ final class MaelstromNode implements AutoCloseable {
     /** Runs on the thread that reads the input. */
     private void take(JsonMessage request) {
         if (request.body().path("msg_id").isMissingNode() || request.type().equals(StdioTransport.TYPE)) {
-            return; // It needs no answer: it is one, or a Raft message that arrived before the transport started.
+            // Do not answer a reply, or a Raft message that arrived before the transport started.
+            return;
         }
         var unused = answer(request).whenComplete((body, failure) -> reply(request, body, failure));
     }

@@ -41,7 +41,7 @@ record PageQuery(String prefix, String after, int limit, boolean etags) {
 
     private static boolean isTrue(String text) {
         if (!text.equals("true")) {
-            throw new IllegalArgumentException("etags is true or left out, not \"" + text + "\"");
+            throw new IllegalArgumentException("etags must be true or omitted, not \"" + text + "\"");
         }
         return true;
     }

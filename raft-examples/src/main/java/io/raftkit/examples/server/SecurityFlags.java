@@ -5,7 +5,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
 
-/** The flags for certificates and access tokens. They are settings of the server, which gets them by name. */
+/**
+ * The flags for certificates and access tokens. The fields are never read: each flag is passed by its name to the
+ * server's builder.
+ */
 @SuppressWarnings("UnusedVariable")
 final class SecurityFlags {
     @ArgGroup(multiplicity = "0..1")

@@ -64,12 +64,12 @@ import picocli.CommandLine.Spec;
                     + " wrong",
             "usage."
         })
-@SuppressWarnings("UnusedVariable") // the flags are settings of the server, which gets them by name
+@SuppressWarnings("UnusedVariable") // some flags are passed to the server's builder by name, not through fields
 public final class ServerCommand implements Callable<Integer> {
     /** Time after which a read fails. */
     private static final Duration READ_LIMIT = Duration.ofSeconds(3);
 
-    /** A write may take longer, but many clients wait only 10 s for an answer. */
+    /** Time after which a write fails. It is below 10 s, because many clients wait only that long for an answer. */
     private static final Duration WRITE_LIMIT = Duration.ofSeconds(8);
 
     private static final int MAX_PAIR_BYTES = 1 << 20;
@@ -188,14 +188,14 @@ public final class ServerCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (data == null || spec == null) {
-            throw new IllegalStateException("picocli sets required options");
+            throw new IllegalStateException("picocli has not set the required options");
         }
         if (newestFeatures < 0 || newestFeatures > Levels.NEWEST) {
             throw new ParameterException(
-                    spec.commandLine(), "--newest-features is 0 to " + Levels.NEWEST + ", not " + newestFeatures);
+                    spec.commandLine(), "--newest-features must be 0 to " + Levels.NEWEST + ", not " + newestFeatures);
         }
         if (id < 1) {
-            throw new ParameterException(spec.commandLine(), "--id is a number from 1, not " + id);
+            throw new ParameterException(spec.commandLine(), "--id must be at least 1, not " + id);
         }
         RaftServer server;
         try {

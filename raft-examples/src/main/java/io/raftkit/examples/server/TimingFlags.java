@@ -9,7 +9,7 @@ import picocli.CommandLine.ParameterException;
 
 /** The flags that decide how soon a silent leader is replaced. */
 final class TimingFlags {
-    /** A longer timeout is taken for a mistake in the unit. */
+    /** A longer election timeout is rejected, because its unit is probably wrong. */
     private static final Duration MAX_ELECTION_TIMEOUT = Duration.ofMinutes(60);
 
     @Option(

@@ -53,7 +53,7 @@ final class WriteHeaders {
     private static String id(HttpRequest request) {
         String id = request.header("Idempotency-Key");
         if (id != null && (id.isEmpty() || id.length() > Write.MAX_ID_BYTES)) {
-            throw new IllegalArgumentException("an Idempotency-Key has 1 to " + Write.MAX_ID_BYTES + " characters");
+            throw new IllegalArgumentException("Idempotency-Key must have 1 to " + Write.MAX_ID_BYTES + " characters");
         }
         return id == null ? "" : id;
     }

@@ -92,7 +92,7 @@ public final class SimulateCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (spec == null) {
-            throw new IllegalStateException("the command line sets the command's specification");
+            throw new IllegalStateException("picocli has not set the command's specification");
         }
         Simulation simulation = simulation(spec);
         if (LoggerFactory.getLogger("io.raftkit") instanceof Logger logger) {

@@ -97,7 +97,7 @@ public final class HttpApi implements AutoCloseable {
         return bind(address, null);
     }
 
-    /** The same for HTTPS, unless {@code tls} is null. */
+    /** Like {@link #bind(HostPort)}, but serves HTTPS unless {@code tls} is null. */
     public static HttpApi bind(HostPort address, @Nullable TlsSecurity tls) throws IOException {
         try {
             return NettyLibrary.setUp(() -> new HttpApi(address, tls));
@@ -144,7 +144,7 @@ public final class HttpApi implements AutoCloseable {
         group.execute(() -> {
             limits.isStopping = true;
             var unused = listening.close();
-            // Later, so that the connections that were accepted last have joined the group.
+            // Wait in a separate task, so that connections that were just accepted are added to "open" first.
             group.execute(() -> {
                 var unusedToo = open.newCloseFuture().addListener(closed -> drained.complete(null));
             });

@@ -82,7 +82,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     private final Function<String, CompletableFuture<HttpResponse>> probes;
     private final HttpLimits limits;
 
-    /** Not handled yet: a client may send its next request before it has the answer. */
+    /** Received data that is not handled yet. A client may send its next request before it has the answer. */
     private final Deque<HttpObject> received = new ArrayDeque<>();
 
     /** The kind of wait that this connection is in; null while the server processes a request. */
@@ -173,7 +173,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
                                 HttpResponse.UNAVAILABLE, "too many uploads: nothing was changed, try again"));
     }
 
-    /** Closes a connection that was without a request at the previous call too. */
+    /** Closes the connection if it has been idle since the previous call of this method. */
     void closeIfStillSilent() {
         boolean isSilent = limits.silent.equals(wait);
         if (isSilent && wasSilent) {
@@ -318,7 +318,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         try {
             content.content().readBytes(body, content.content().readableBytes());
         } catch (IOException e) {
-            throw new IllegalStateException("a stream in memory does not fail", e);
+            throw new IllegalStateException("unexpected failure of an in-memory stream", e);
         }
     }
 
@@ -357,7 +357,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     private void processed(HttpResponse response) {
-        isKeptAlive &= !response.equals(PendingRequests.EVICTED); // its pipelined requests would evict further ones
+        // Close the connection after an eviction. Otherwise its pipelined requests would evict those of other clients.
+        isKeptAlive &= !response.equals(PendingRequests.EVICTED);
         answer(HttpRules.applied(request, response));
     }
 
@@ -389,7 +390,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         }
         HttpUtil.setKeepAlive(head, isKeptAlive);
         if (isHttp10 && isKeptAlive) {
-            head.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.KEEP_ALIVE); // else it expects the end
+            // Without this header, an HTTP/1.0 client expects the server to close the connection.
+            head.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.KEEP_ALIVE);
         }
         if (isWhole) {
             send(head, body.readableBytes(), this::answered);
@@ -420,7 +422,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         HttpResponse.Rest following = rest;
         if (following != null) {
             var unused = CompletableFuture.completedFuture(following)
-                    .thenCompose(HttpResponse.Rest::next) // also if it throws
+                    .thenCompose(HttpResponse.Rest::next) // an exception from next() fails the future
                     .whenComplete((part, failure) -> onLoop(channel.eventLoop(), () -> sendRest(part, failure)));
         }
     }
@@ -431,7 +433,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
                     "aborted the response to a {} request: {}",
                     request.method(),
                     failure == null ? "" : ErrorText.of(Failures.causeOf(failure)));
-            // Otherwise a client without chunked encoding would mistake the close for the end of the body.
+            // Reset the connection. A client without chunked encoding would mistake a normal close for the end of the
+            // body.
             channel.config().setOption(ChannelOption.SO_LINGER, 0);
             channel.close();
         } else if (part.isEmpty()) {

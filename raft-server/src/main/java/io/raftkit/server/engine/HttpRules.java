@@ -25,7 +25,7 @@ public final class HttpRules {
     private static final String WEAK = "W/";
     private static final String SIGNS_IN_NAMES = "-!#$%&'*+.^_`|~";
 
-    /** Not allowed in a URI, but browsers and curl do not encode them in a query. */
+    /** Characters that a URI must not contain, but that browsers and curl leave unencoded in a query. */
     private static final String LEFT_IN_QUERIES = "{}|^`\\";
 
     private HttpRules() {}

@@ -31,7 +31,8 @@ final class HttpsDetector extends ByteToMessageDecoder {
             return;
         }
         received.skipBytes(received.readableBytes());
-        if (!isRefused) { // the client or the idle timeout closes the connection
+        // Send the refusal only once. The connection stays open until the client or the idle timeout closes it.
+        if (!isRefused) {
             isRefused = true;
             var unused = ctx.writeAndFlush(Unpooled.copiedBuffer(REFUSAL, StandardCharsets.US_ASCII));
         }

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * if the client's machine has vanished, or if reading is paused behind pipelined requests. So when all slots are taken,
  * a new request evicts one that has waited for a long time.
  *
- * <p>The future of a route is never cancelled: requests may share it, and its last stage would not run.
+ * <p>The future of a route is never cancelled: several requests may share it, and cancelling would skip its last
+ * stage.
  */
 final class PendingRequests {
     static final HttpResponse EVICTED = HttpResponse.problem(

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 
-/** All replicas of a host, counted in one pass. Not changed after it is taken. */
+/** Counts and status rows for all replicas of a host, collected in one pass. Not changed after construction. */
 final class Census {
     /** Another host that shares groups with this one. */
     record Neighbour(Endpoint endpoint, int groups, boolean isConnected) {
@@ -23,15 +23,15 @@ final class Census {
         }
     }
 
-    /** Trouble first, then by name. */
+    /** One row for each replica, sorted by {@link GroupRow#rank}, so that replicas with problems come first. */
     final List<GroupRow> rows = new ArrayList<>();
 
     final Map<NodeId, Neighbour> neighbours = new TreeMap<>();
 
-    /** The number of troubled replicas, by the name of their cause. */
+    /** The number of replicas whose health reports a problem, by the name of its cause. */
     final Map<String, Integer> causes = new TreeMap<>();
 
-    /** The minimum over all groups; empty if no replica knows its value. */
+    /** The number of member failures that the weakest group can tolerate; empty if no replica knows its number. */
     final OptionalInt toleratedFailures;
 
     final long takenAt;
@@ -50,7 +50,10 @@ final class Census {
     int degraded;
     long applied;
 
-    /** Each replica counts as 1 / (connected members), so that the sum over all hosts counts each group once. */
+    /**
+     * This host's share of the total number of groups. Each replica counts as 1 / (connected members), so that the sum
+     * over all hosts counts each group once.
+     */
     double shareOfGroups;
 
     double shareOfDegraded;

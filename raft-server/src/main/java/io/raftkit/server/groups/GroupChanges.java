@@ -29,7 +29,10 @@ record GroupChanges(HostView view, OtherServers others, HostOperations operation
 
     private static final String FORM = "{\"members\": [\"n1\", \"n2\", \"n9=host9:7000\"]} or {\"join\": [\"n1\"]}";
 
-    /** A change may take longer, but many clients wait only 10 s for an answer. */
+    /**
+     * A change that takes longer than this gets a 202 response and continues, because many clients wait only 10 s for
+     * an answer.
+     */
     private static final long ANSWER_SECONDS = 8;
 
     /** {@code PUT /groups/NAME}. */

@@ -69,7 +69,10 @@ public final class GroupRoutes {
                         new HttpRequest(request.method(), rest, request.rawQuery(), request.headers(), request.body()));
     }
 
-    /** The browser may reach only this server, so its page also shows the groups of other hosts. */
+    /**
+     * Forwards a request of the live page to other hosts, for a group that does not run here, and returns the first
+     * successful answer. The browser may be unable to reach those hosts itself.
+     */
     private CompletableFuture<HttpResponse> askOthers(GroupId group, String rest, HttpRequest request) {
         Collection<NodeId> hosts = OF_ANY_MEMBER.contains(rest)
                 ? view.others().keySet()

@@ -68,7 +68,7 @@ record GroupRow(
         return risks.stream().anyMatch(risk -> risk.kind().isAlarm());
     }
 
-    /** 0 for the rows that an operator should see first. */
+    /** The sort order for operators: 0 for a health problem, 1 for an alerting risk, 2 if degraded, and 3 otherwise. */
     int rank() {
         return isTroubled() ? 0 : isAtRisk() ? 1 : isDegraded() ? 2 : 3;
     }

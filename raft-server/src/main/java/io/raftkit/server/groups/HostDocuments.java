@@ -30,7 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A host and its groups as JSON. Apart from facts, no document grows with the number of groups. */
+/** Describes a host and its groups as JSON. Only the {@link HostFacts} document grows with the number of groups. */
 record HostDocuments(HostView view, HostHealth health, HostOperations operations, OtherServers others) {
     private static final int DEFAULT_LIMIT = 100;
     private static final int MAX_LIMIT = 1000;
@@ -138,7 +138,7 @@ record HostDocuments(HostView view, HostHealth health, HostOperations operations
         return json(Map.of("hosts", ids));
     }
 
-    /** {@code GET /ui/hosts?verdict}: the verdict of the weakest group. */
+    /** {@code GET /ui/hosts?verdict}: asks all hosts, and returns the {@link Verdict} of the least healthy group. */
     CompletableFuture<HttpResponse> verdict(HttpRequest request) {
         return VerdictDocument.askAll(List.copyOf(view.others().keySet()), id -> facts(id, request))
                 .thenApply(answers -> {
@@ -167,7 +167,10 @@ record HostDocuments(HostView view, HostHealth health, HostOperations operations
                         HttpResponse.NOT_FOUND, "this server does not know the HTTP address of host " + id)));
     }
 
-    /** {@code GET /ui/hosts/ID}: the summary and the first groups of a host; with {@code ?facts}, another's facts. */
+    /**
+     * {@code GET /ui/hosts/ID}: the summary and the first groups of that host. With {@code ?facts}, fetches the
+     * {@link HostFacts} of that host instead; this works only for other hosts.
+     */
     CompletableFuture<HttpResponse> forPage(NodeId id, HttpRequest request) {
         if ("facts".equals(request.rawQuery())) {
             return facts(id, request);

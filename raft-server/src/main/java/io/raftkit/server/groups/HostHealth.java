@@ -102,7 +102,8 @@ public final class HostHealth {
         if (probe.equals("live")) {
             return HttpResponse.text("live\n");
         }
-        int left = starting.size(); // first: a group may learn of a later version while it catches up
+        // Read this before incompatible(): while a group catches up, it may learn that it needs a later release.
+        int left = starting.size();
         int incompatible = view.host().incompatible().size();
         if (incompatible > 0) {
             return unavailable("cannot run " + incompatible
@@ -115,7 +116,10 @@ public final class HostHealth {
         return probe.equals("serving") ? serving(view.census()) : ready(view.census());
     }
 
-    /** A lost disk, or a release that cannot run its groups, must stop a rolling update at its first host. */
+    /**
+     * Fails readiness if most groups have failed or are missing here, for example after the loss of a disk. That stops
+     * a rolling update at the first affected host.
+     */
     private HttpResponse ready(Census census) {
         if (census.mostAreLost()) {
             String failed =

@@ -26,7 +26,7 @@ import java.util.function.Supplier;
  * <ul>
  *   <li>{@code /status}, {@code /groups} and {@code /ui/hosts} are {@link HostDocuments};
  *   <li>{@code /drain}, {@code /groups/NAME}, and its start, move and restore are {@link GroupChanges};
- *   <li>all else below it is {@link GroupRoutes}.
+ *   <li>all other paths below {@code /groups/NAME} are {@link GroupRoutes}.
  * </ul>
  */
 public final class HostRoutes implements RequestHandler, HostListener {
@@ -140,7 +140,10 @@ public final class HostRoutes implements RequestHandler, HostListener {
         return completedFuture(HttpResponse.methodNotAllowed(request, allowed));
     }
 
-    /** At least the default, for the pieces of a backup. Each route checks its own limit. */
+    /**
+     * The largest body limit of any route, and at least the default, which uploads of backups need. Each route also
+     * checks its own limit.
+     */
     @Override
     public int maxValueBytes() {
         return Math.max(NONE.maxValueBytes(), Math.max(application.maxValueBytes(), groups.maxValueBytes()));

@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What a server knows about its host and the other hosts. From any thread. */
+/** What a server knows about its host and the other hosts. Thread-safe. */
 public final class HostView implements HostListener {
     /** How long a census is cached, so that frequent probes do not each scan all groups. */
     private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(1);

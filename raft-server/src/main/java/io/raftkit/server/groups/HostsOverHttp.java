@@ -27,10 +27,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/** The hosts as one request reaches them: this one directly, and the others with the request's token. */
+/**
+ * Performs operations on hosts on behalf of one HTTP request. Calls the local host directly, and the other hosts with
+ * the token of that request.
+ */
 record HostsOverHttp(HostView view, OtherServers others, HostOperations operations, HttpRequest request)
         implements WholeGroups.Hosts {
-    /** A host without an HTTP address in the cluster file advertises it once it is connected. */
+    /**
+     * How many times to poll for the HTTP address of another host. If the cluster file does not list the address, it is
+     * known only after that host has connected.
+     */
     private static final int MAX_LOOKS_FOR_ADDRESS = 30;
 
     private static final Executor NEXT_LOOK = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
@@ -47,7 +53,7 @@ record HostsOverHttp(HostView view, OtherServers others, HostOperations operatio
         return others.address(host).isPresent();
     }
 
-    /** For hosts that serve HTTP only to their own machine, or not at all. */
+    /** Reaches other hosts at their client ports, for hosts that serve HTTP only on loopback, or not at all. */
     private OtherHosts atClientPorts() {
         return operations.atClientPorts(HttpAuthorizer.token(request));
     }

@@ -64,7 +64,7 @@ record Input(Map<String, @Nullable Object> values, String form) {
         return has(name) ? scalar(name, values.get(name)) : "";
     }
 
-    /** At least one text. */
+    /** The values of a field that must be a non-empty list. */
     List<String> texts(String name) {
         if (values.get(name) instanceof List<?> items && !items.isEmpty()) {
             return items.stream().map(item -> scalar(name, item)).toList();

@@ -51,7 +51,10 @@ final class JobRoutes {
         return text.thenApply(body -> HttpResponse.text(body.toUtf8()));
     }
 
-    /** {@code POST /groups?host=ID&attempt=NAME}. After a 202, the same request waits for the same run. */
+    /**
+     * {@code POST /groups?host=ID&attempt=NAME}: runs one step of a job. If the client repeats the request after a 202
+     * response, it waits for the step that is already running instead of starting it again.
+     */
     CompletableFuture<HttpResponse> run(HttpRequest request) {
         Input query = Input.query(request, "host", "attempt");
         NodeId host = query.has("host") ? NodeId.of(query.text("host")) : self;

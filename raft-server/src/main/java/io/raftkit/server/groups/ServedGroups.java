@@ -13,7 +13,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What a server keeps for each running group. That is little: the routes of a group are made for each request. */
+/**
+ * The events and application routes of each running group. The built-in routes of a group are not stored, but created
+ * for each request.
+ */
 public final class ServedGroups implements HostListener {
     private final NodeId self;
     private final @Nullable Function<RaftNode, RequestHandler> application;
@@ -32,7 +35,10 @@ public final class ServedGroups implements HostListener {
         return events.computeIfAbsent(group, name -> NodeEvents.ofGroup(self, name));
     }
 
-    /** The events of a node that a request has found, and that may have been closed since. */
+    /**
+     * The recorded events of a group. If its node was closed since the request found it, returns an empty record and
+     * does not store it.
+     */
     NodeEvents eventsOfRunning(GroupId group) {
         NodeEvents found = events.get(group);
         return found == null ? NodeEvents.ofGroup(self, group) : found;

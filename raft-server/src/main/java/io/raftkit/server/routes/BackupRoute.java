@@ -36,7 +36,7 @@ public final class BackupRoute implements RequestHandler {
         this.others = others;
     }
 
-    /** The limit that all backups of a server share. */
+    /** Creates the semaphore that limits the number of concurrent backups of a server. */
     static Semaphore slots() {
         return new Semaphore(MAX_OPEN);
     }

@@ -9,7 +9,7 @@ import io.raftkit.server.setup.ErrorText;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** The failures of operations as HTTP responses with their {@link FailureCode}, and back. */
+/** Converts failures of operations to HTTP responses with a {@link FailureCode}, and responses back to failures. */
 public final class CodedResponses {
     private CodedResponses() {}
 
@@ -47,12 +47,15 @@ public final class CodedResponses {
                         .with(FailureCode.HEADER, FailureCode.of(failure).label());
     }
 
-    /** Calls an operation of a host, and answers whatever it throws or fails with. */
+    /** Calls an operation of a host. If it throws or its future fails, the result is an error response. */
     public static CompletableFuture<HttpResponse> answered(Supplier<CompletableFuture<HttpResponse>> operation) {
         return completedFuture(operation).thenCompose(Supplier::get).exceptionally(CodedResponses::of);
     }
 
-    /** The body of another host's answer about a group, or its failure. A host before 0.4.0 sends only a status. */
+    /**
+     * Returns the body of another host's successful response, or throws the failure that the response reports. A host
+     * before 0.4.0 sends no failure code, so the code is then derived from the HTTP status.
+     */
     public static Bytes bodyOf(HttpResponse answer) {
         if (answer.status() / 100 == 2) {
             return answer.body();

@@ -40,7 +40,7 @@ public final class Failures {
 
     private Failures() {}
 
-    /** Calls a route, and answers whatever it throws or fails with. */
+    /** Calls a route. If it throws or its future fails, the result is an error response. */
     public static CompletableFuture<HttpResponse> answered(Supplier<CompletableFuture<HttpResponse>> route) {
         try {
             return route.get().thenApply(Objects::requireNonNull).exceptionally(Failures::ofRoute);
@@ -49,7 +49,10 @@ public final class Failures {
         }
     }
 
-    /** Adds whether a write took effect. That is unknown, unless the failure is a lost or oversized result. */
+    /**
+     * The response to a failed route. A 500 response also says whether a write took effect: it did if only its result
+     * was lost or too long, and otherwise the outcome is unknown.
+     */
     private static HttpResponse ofRoute(Throwable failure) {
         Throwable cause = causeOf(failure);
         HttpResponse response = response(cause);
@@ -154,7 +157,8 @@ public final class Failures {
         if (failure instanceof DiskFullException) {
             return "disk full: " + what + "; nothing was changed, try again when there is space";
         }
-        if (failure instanceof ReadTimeoutException) { // also of a write that has to read first
+        // A write can fail this way too, if it has to read before it proposes anything.
+        if (failure instanceof ReadTimeoutException) {
             return "no answer in time: " + what + "; nothing was changed, try again, or ask another node";
         }
         String missing =

@@ -17,7 +17,8 @@ import java.util.function.Supplier;
  * <ul>
  *   <li>{@code /health/live}: this process works, whatever the others do;
  *   <li>{@code /health/serving}: this node reads the latest state, so it knows a leader and has caught up;
- *   <li>{@code /health/ready}: the same, or this node has found no leader for a while, so start the other nodes.
+ *   <li>{@code /health/ready}: the same, or this node has had no leader for ten election timeouts. It then counts as
+ *       ready, so that a supervisor that starts nodes one by one goes on to start the others.
  * </ul>
  */
 public final class Health {

@@ -8,7 +8,8 @@ import io.raftkit.server.http.RequestHandler;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Forwards a readmission to the leader's server, which alone knows the new incarnation.
+ * Forwards a request to readmit a member that has lost its data to the leader's server. Only the leader knows the
+ * member's new incarnation.
  *
  * @param next answers the requests
  */

@@ -12,7 +12,10 @@ import java.util.function.Supplier;
 
 /** Assembles the routes of a node: once for a standalone node, and for each request to a group of a host. */
 public final class NodeRoutes {
-    /** A change of members may take longer, but many clients wait only 10 s for an answer. */
+    /**
+     * The time limit for answering a membership request, because many clients wait only 10 s for an answer. The change
+     * itself continues after that.
+     */
     private static final Duration CHANGE_LIMIT = Duration.ofSeconds(8);
 
     private final Semaphore backups = BackupRoute.slots();

@@ -132,8 +132,8 @@ public final class OtherServers {
     }
 
     /**
-     * The HTTP address of a server, if it is known. The cluster file's default comes last, because the server may have
-     * been started with another address.
+     * The HTTP address of a server, if it is known. If the cluster file gives the server only the default address, the
+     * advertised address is preferred, because the server may have been started with another one.
      */
     public Optional<HostPort> address(NodeId server) {
         Optional<HostPort> listed = Optional.ofNullable(addresses.get(server));
@@ -146,7 +146,7 @@ public final class OtherServers {
         try {
             return Optional.of(Addresses.parse(address));
         } catch (IllegalArgumentException e) {
-            return Optional.empty(); // the server runs another program
+            return Optional.empty(); // not an HTTP address: the server that advertised it runs a different application
         }
     }
 

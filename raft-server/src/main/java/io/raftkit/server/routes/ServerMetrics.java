@@ -102,7 +102,10 @@ public final class ServerMetrics implements AutoCloseable {
         new UptimeMetrics().bindTo(registry);
     }
 
-    /** Two of Micrometer's names break the rules of Prometheus, so these meters have a second name. */
+    /**
+     * Registers the processor meters. Two of Micrometer's meter names violate the naming rules of Prometheus, so those
+     * values are also exported as {@code system.cpu.cores} and {@code process.cpu}.
+     */
     private static void bindProcessor(MeterRegistry registry) {
         new ProcessorMetrics().bindTo(registry);
 
@@ -139,7 +142,7 @@ public final class ServerMetrics implements AutoCloseable {
         closers.forEach(Runnable::run);
     }
 
-    /** Loaded only if the library is there. */
+    /** Isolates the use of the optional Prometheus library: this class is loaded only if that is on the class path. */
     private static final class Prometheus {
         static MeterRegistry create() {
             return new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);

@@ -46,7 +46,9 @@ public record NetworkSpec(
         }
         if (self.clients() != null) {
             peers.requireAllowed(self.id(), self.clients());
-            var unused = given.find(Settings.ADVERTISE); // it is part of the client options
+            // Mark the setting as read, so that it is not reported as having no effect. The client options already
+            // contain it.
+            var unused = given.find(Settings.ADVERTISE);
         }
         boolean joins = plan.joins() && !given.has(Settings.GROUPS);
         return new NetworkSpec(

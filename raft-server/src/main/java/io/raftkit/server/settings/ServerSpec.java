@@ -27,7 +27,7 @@ public record ServerSpec(
         StoreSpec stores,
         Spelling spelling,
         List<String> warnings) {
-    /** What the server sets in the builder of its host. */
+    /** The options of the host's builder that the server sets itself, overriding any value from {@code host(..)}. */
     private static final Set<String> OWN = Set.of("id", "address", "deployment", "groups", "transport", "config");
 
     /**
@@ -64,11 +64,11 @@ public record ServerSpec(
         return lines;
     }
 
-    /** How this server begins a new cluster from a backup. */
+    /** The parameters for restoring a backup on this server, as an initial member of a new cluster. */
     public Restore restoring(GivenSettings given) {
         if (plan().joins() || given.has(Settings.GROUPS) || given.get(Settings.IN_MEMORY)) {
-            throw new IllegalArgumentException("a backup is restored on the first members of a new cluster: leave out"
-                    + " join(..) and inMemory(). For a group, pass its running host to Backups.restore");
+            throw new IllegalArgumentException("a backup can be restored only on an initial member of a new cluster:"
+                    + " leave out join(..) and inMemory(). For a group, pass its running host to Backups.restore");
         }
         List<Endpoint> members = Stream.concat(Stream.of(plan().self().endpoint()), plan().others().stream())
                 .sorted(Comparator.comparing(Endpoint::id))

@@ -22,7 +22,7 @@ public record Setting<T>(
 
     static <T> Setting<T> inCode(String method) {
         Function<String, T> none = text -> {
-            throw new IllegalStateException(method + " has no text");
+            throw new IllegalStateException(method + " can be set only in code, not as text");
         };
         return new Setting<>(method, Void.class, none, null);
     }

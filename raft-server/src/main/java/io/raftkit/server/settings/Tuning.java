@@ -40,7 +40,7 @@ final class Tuning<B> {
         return builder;
     }
 
-    /** The settings in which two products of the builder differ. */
+    /** The settings whose values differ between two records that the builder has built. */
     List<Setting<?>> differences(Record one, Record other) {
         List<String> names = Stream.of(one.getClass().getRecordComponents())
                 .filter(part -> !call(part.getAccessor(), one).equals(call(part.getAccessor(), other)))

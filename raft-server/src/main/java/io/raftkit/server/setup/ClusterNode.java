@@ -44,7 +44,7 @@ public record ClusterNode(
         return forOthers(http);
     }
 
-    /** The same for the client port. */
+    /** Like {@link #httpForOthers}, for the client port. */
     public Optional<Endpoint> clientsForOthers() {
         return forOthers(clients).map(port -> new Endpoint(id(), port.toString()));
     }

@@ -27,14 +27,14 @@ public record OwnerFile(String server, String machine, String application) {
     private static final String MACHINE = "machine=";
     private static final String APPLICATION = "application=";
 
-    /** Only the example server wrote owner files without a class. */
+    /** The class that is assumed if an owner file names none. Only the example server ever wrote such files. */
     private static final String EXAMPLE = "io.raftkit.examples.kv.KeyValueStore";
 
     /** Classes that do not tell which application they run: none, RaftKit's wrappers, the JDK's, and proxies. */
     private static final Pattern ANONYMOUS = Pattern.compile(
             "|io\\.raftkit\\.(StateMachines|typed\\.\\w*ProtocolStateMachine)|java\\..*|.*\\$Proxy[0-9]+");
 
-    /** The file of a directory that fits any application. */
+    /** An owner file that names only the server, so that any application may use the directory. */
     static OwnerFile of(String server) {
         return new OwnerFile(server, "", "");
     }
@@ -43,7 +43,7 @@ public record OwnerFile(String server, String machine, String application) {
     public static String checkName(String name) {
         if (!name.matches("[\\p{L}\\p{N}._-]{1,100}")) {
             throw new IllegalArgumentException(
-                    "an application's name is 1 to 100 letters, digits, '.', '_' or '-', not '"
+                    "an application's name must have 1 to 100 letters, digits, '.', '_' or '-', not '"
                             + Endpoint.printable(name) + "'");
         }
         return name;

@@ -105,7 +105,7 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
             }
         } catch (IOException e) {
             // A full disk must not stop a start.
-            warn("cannot record the state machine in " + path + ": " + ErrorText.of(e));
+            warn("cannot record the application in the owner file of " + path + ": " + ErrorText.of(e));
         }
     }
 
@@ -155,7 +155,8 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
             } else if (replaced.contains(name)) {
                 DurableFiles.write(mark, Bytes.EMPTY);
             } else if (Files.exists(mark)) {
-                throw new IOException(path.resolve(name) + " has the application's own store: name another directory");
+                throw new IOException(path.resolve(name)
+                        + " has the application's own store, which the import would delete: name another directory");
             }
         }
     }
@@ -383,7 +384,10 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
                 : List.of();
     }
 
-    /** File systems and their tools add hidden entries, such as {@code .snapshot}. */
+    /**
+     * Whether an entry of the directory may belong to another program. Hidden entries do not count, because file
+     * systems and their tools create some, such as {@code .snapshot}.
+     */
     private static boolean isForeign(String name) {
         return !name.startsWith(".") && !name.startsWith(ASIDE) && !IGNORED_FILES.contains(name);
     }
@@ -422,14 +426,15 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
 
     private void claim(String owner) throws IOException {
         if (!Files.exists(path.resolve(OWNER))) {
-            DurableFiles.delete(binding().file()); // "rm -r *" leaves hidden files
+            // The hidden record of an earlier log survives if the directory was emptied with "rm -r *".
+            DurableFiles.delete(binding().file());
             OwnerFile.of(owner).writeTo(path);
         }
     }
 
     /**
-     * Locks the directory of a stopped server, whichever node owns it. A program that has built its node itself has no
-     * owner file, and gets none.
+     * Locks the directory of a stopped server, whichever node owns it. The directory of a node that was built without a
+     * server has no owner file, and this method does not create one.
      *
      * @throws BadInputException if there is no server's data, or it is in use
      */
@@ -471,7 +476,8 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
 
     /** Returns the report. Throws if the log is an outdated or unfinished copy that a store migration left behind. */
     public static LogReport requireInUse(LogReport log) {
-        if (log.isSound()) { // otherwise a later vote may be unreadable
+        // The migration marker is stored in the vote. In a corrupt log, the last readable vote may be outdated.
+        if (log.isSound()) {
             LogMark.requireInUse(log.shape().hardState(), log.owner().node());
         }
         return log;

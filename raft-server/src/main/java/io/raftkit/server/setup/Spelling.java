@@ -24,7 +24,10 @@ public interface Spelling {
         return Explanation.of(template, values).in(this);
     }
 
-    /** Runs a step, and turns wrong input into an exception of the API. */
+    /**
+     * Runs a step. If it throws {@link BadInputException}, throws the exception that {@code type} creates instead, with
+     * the names of settings in this spelling.
+     */
     @SuppressWarnings("UnusedException") // a cause would repeat the message in another spelling
     default <T> T refusingAs(Function<String, RuntimeException> type, Supplier<T> step) {
         try {

@@ -57,7 +57,7 @@ public final class TokenFile implements RiskSource {
         this.tokens = entries(text, hasComments);
         requireValid(text);
         if (tokens.isEmpty()) {
-            LOG.warn("{} has only comments, and so no token", file);
+            LOG.warn("the token file {} contains only comments, so it provides no token", file);
         }
         if (PrivateFiles.isReadableByAll(file)) {
             LOG.warn("every user of this host can read {}: chmod 600 {}", file, file);

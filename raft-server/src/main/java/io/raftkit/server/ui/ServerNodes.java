@@ -74,6 +74,6 @@ public record ServerNodes(RaftNode node, Supplier<ServerMetrics> metrics, OtherS
 
     @Override
     public CompletableFuture<HttpResponse> control(String id, String action) {
-        throw new IllegalStateException("a server cannot control others");
+        throw new IllegalStateException("a server's live page cannot crash, restart or disconnect nodes");
     }
 }

@@ -53,7 +53,10 @@ public final class VerdictDocument {
         return all;
     }
 
-    /** {@code GET /ui/verdict}: also names the members that hold back a version. */
+    /**
+     * {@code GET /ui/verdict}: the verdict on the cluster, and the members that keep the newest version from becoming
+     * active.
+     */
     static CompletableFuture<HttpResponse> of(LiveNodes nodes, HttpRequest request) {
         return askAll(nodes.ids(), id -> nodes.view(id, get("/ui/nodes/" + id, null, request)))
                 .thenApply(answers -> {
@@ -87,7 +90,7 @@ public final class VerdictDocument {
         try {
             return Json.readObject(answer.body().toByteArray());
         } catch (IOException e) {
-            return Optional.empty(); // another program answers at that address
+            return Optional.empty(); // not JSON: a different program listens at that address
         }
     }
 }

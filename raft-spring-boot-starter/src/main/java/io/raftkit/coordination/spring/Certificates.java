@@ -65,7 +65,7 @@ final class Certificates {
     private static TlsOptions bundle(Supplier<SslBundle> current) {
         SslStoreBundle stores = current.get().getStores();
         if (stores.getKeyStore() == null || stores.getTrustStore() == null) {
-            throw new IllegalArgumentException("the bundle needs both a key store and a trust store");
+            throw new IllegalArgumentException("the SSL bundle needs both a key store and a trust store");
         }
         return TlsOptions.reloading(
                 () -> current.get().getManagers().getKeyManagerFactory(),

@@ -146,7 +146,7 @@ final class ClusterEndpoint {
                 case "confirm" -> confirm(version(target));
                 default ->
                     throw new IllegalArgumentException(
-                            "the actions are confirm, revoke, transfer and remove, not " + action);
+                            "the action must be confirm, revoke, transfer or remove, not " + action);
             };
         } catch (IllegalArgumentException | IllegalStateException | RaftException e) {
             String reason = String.valueOf(e.getMessage());
@@ -164,7 +164,7 @@ final class ClusterEndpoint {
         try {
             return Integer.parseInt(target);
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException("the target of confirm is the number of a version, not " + target, e);
+            throw new IllegalArgumentException("the target of confirm must be a version number, not " + target, e);
         }
     }
 

@@ -83,7 +83,8 @@ final class ClusterLink implements AutoCloseable {
         Set<String> unused = NodeProperties.onlyForANode(given);
         if (!unused.isEmpty()) { // only a warning: instances with and without a node may share a configuration
             LOG.warn(
-                    "{} is set, so this instance has no node, and ignores {}. Remove these, or replace servers by id",
+                    "{} is set, so this instance has no node, and ignores {}. Remove those properties, or"
+                            + " set 'id' instead of 'servers' to run a node",
                     SetupException.property("servers"),
                     unused);
         }

@@ -96,7 +96,7 @@ public final class CoordinationAutoConfiguration {
         /** Not lazy: the other members need this node's vote. */
         @Bean
         @Lazy(false)
-        @DependsOn("coordinationShutdownOrder") // which checks the spelling
+        @DependsOn("coordinationShutdownOrder") // that bean rejects misspelt properties before a node starts
         ClusterLink coordinationLink(CoordinationProperties given, ConfigurableApplicationContext context) {
             CoordinationProperties.Tls named = given.inMemory() ? null : given.tls();
             TlsOptions tls = named == null
@@ -117,7 +117,9 @@ public final class CoordinationAutoConfiguration {
                         .forEach(customizer -> customizer.customize(server));
             };
             StateMachine own = ReplicatedBean.of(context, given);
-            if (own != null && !(own instanceof ReplicatedBean.Vacancy)) { // Spring records only injected beans
+            // Make Spring close the node before the state machine. Spring knows only dependencies that it has injected,
+            // and this bean was looked up.
+            if (own != null && !(own instanceof ReplicatedBean.Vacancy)) {
                 for (String name : context.getBeanNamesForType(StateMachine.class)) {
                     context.getBeanFactory().registerDependentBean(name, "coordinationLink");
                 }

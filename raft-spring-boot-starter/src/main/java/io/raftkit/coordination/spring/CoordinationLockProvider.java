@@ -48,7 +48,10 @@ public final class CoordinationLockProvider implements ExtensibleLockProvider {
             this.lease = lease;
         }
 
-        /** Throws nothing: that would hide the outcome of the job, and the lease ends anyway. */
+        /**
+         * Releases the lease. Never throws, because an exception would hide the outcome of the job, and the lease
+         * expires anyway.
+         */
         @Override
         protected void doUnlock() {
             try {

@@ -27,7 +27,10 @@ final class FailedStart implements DestructionAwareBeanPostProcessor, PriorityOr
 
     private @Nullable ConfigurableApplicationContext context;
 
-    /** Not injected: that could create factory beans of the application before the other post-processors exist. */
+    /**
+     * Receives the context by this callback, because injection could create factory beans of the application before the
+     * other post-processors exist.
+     */
     @Override
     public void setApplicationContext(ApplicationContext given) {
         context = (ConfigurableApplicationContext) given;

@@ -42,7 +42,7 @@ final class FailureWatch implements DestructionAwareBeanPostProcessor, Applicati
     private final CountDownLatch closed = new CountDownLatch(1);
     private @Nullable ConfigurableApplicationContext context;
 
-    /** Not injected, as in {@link FailedStart}. */
+    /** Receives the context by this callback instead of by injection, for the reason given in {@link FailedStart}. */
     @Override
     public void setApplicationContext(ApplicationContext given) {
         context = (ConfigurableApplicationContext) given;
@@ -85,7 +85,8 @@ final class FailureWatch implements DestructionAwareBeanPostProcessor, Applicati
                 return link.client().map(FailureWatch::endOf).orElse(null);
             }
             return bean instanceof Coordination coordination ? coordination.server()::failure : null;
-        } catch (RuntimeException e) { // a coordination without a server, or a mock
+        // There is nothing to watch: the bean is a Coordination without a server, or a mock.
+        } catch (RuntimeException e) {
             LOG.debug("liveness does not depend on a {}", bean.getClass().getName(), e);
             return null;
         }
@@ -101,7 +102,8 @@ final class FailureWatch implements DestructionAwareBeanPostProcessor, Applicati
         link.onClose(() -> {
             if (link.isOwnThread()) {
                 end.set(Optional.of(new NodeStoppedException(
-                        "the cluster of this client has ended: its servers were recovered, restored or emptied")));
+                        "the cluster of this client no longer exists:"
+                                + " its servers were recovered, restored or emptied")));
             }
         });
         return () -> Objects.requireNonNull(end.get());

@@ -53,7 +53,8 @@ final class NodeAvailability extends ApplicationAvailabilityBean {
         if (server != null && type == ReadinessState.class && lowersReadiness && !isReady(server)) {
             if (!hasExplained.getAndSet(true)) {
                 LOG.info(
-                        "the application is not ready while its node is not; {}=false makes it independent",
+                        "the application refuses traffic until its RaftKit node is ready;"
+                                + " set {}=false to accept traffic regardless of the node",
                         SetupException.property("readiness"));
             }
             return new AvailabilityChangeEvent<>(server, type.cast(ReadinessState.REFUSING_TRAFFIC));

@@ -79,7 +79,9 @@ final class NodeProperties {
         } else {
             SetupException.require(given.directory(), "directory", "the path of the pod's persistent volume");
             addPod(pods, pods.hostName() == null ? hostName : pods.hostName(), all);
-            if (canRejoin(given)) { // an autoscaler stops and starts pods without telling the cluster
+            // An autoscaler stops and starts pods without telling the cluster. So remove unresponsive pods, and let
+            // them rejoin when they return.
+            if (canRejoin(given)) {
                 all.put("rejoin", "true");
                 put(all, "remove-after", REMOVE_PODS_AFTER);
             }

@@ -8,7 +8,10 @@ import org.springframework.context.annotation.ConditionContext;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/** Matches if the properties say which cluster to use. A node in memory is never a fallback. */
+/**
+ * Matches if the properties say which cluster to use. Without such properties, the starter does not fall back to an
+ * in-memory node.
+ */
 final class OnClusterCondition extends SpringBootCondition {
     static final String REMEDY = "Below " + CoordinationProperties.PREFIX + ", set id and members, or stateful-set,"
             + " to run a node; servers to use other nodes; or in-memory=true for development and tests.";

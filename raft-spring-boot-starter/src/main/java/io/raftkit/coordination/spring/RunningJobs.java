@@ -10,8 +10,9 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 
 /**
- * Lets the shutdown wait for jobs that hold a lease, up to {@code spring.lifecycle.timeout-per-shutdown-phase}. Spring
- * waits only for pools of threads, and a job that ends after the node cannot release its lease.
+ * Makes the shutdown wait for scheduled jobs that hold a lease, up to
+ * {@code spring.lifecycle.timeout-per-shutdown-phase}. Spring itself waits only for jobs in thread pools, and a job
+ * that ends after the node has closed cannot release its lease.
  */
 final class RunningJobs implements SmartLifecycle {
     private static final long POLL_MILLIS = 20;

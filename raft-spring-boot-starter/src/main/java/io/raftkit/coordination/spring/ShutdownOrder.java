@@ -41,7 +41,7 @@ final class ShutdownOrder implements ApplicationListener<ContextClosedEvent>, Or
     @Override
     public void onApplicationEvent(ContextClosedEvent event) {
         if (!event.getApplicationContext().equals(context)) {
-            return; // a child, such as the context of the management port
+            return; // the event is from a child context, such as that of the management port
         }
         ConfigurableListableBeanFactory beans = context.getBeanFactory();
         for (Class<?> type : USED_BY_JOBS) {
@@ -49,7 +49,9 @@ final class ShutdownOrder implements ApplicationListener<ContextClosedEvent>, Or
                 Set<String> needed = new HashSet<>();
                 addDependencies(name, needed);
                 for (String executor : beans.getBeanNamesForType(Executor.class, false, false)) {
-                    if (!needed.contains(executor)) { // a cycle would destroy the state machine before the node
+                    // Skip an executor on which this bean depends. With a dependency cycle, Spring would destroy the
+                    // state machine before the node.
+                    if (!needed.contains(executor)) {
                         beans.registerDependentBean(name, executor);
                     }
                 }
@@ -66,7 +68,7 @@ final class ShutdownOrder implements ApplicationListener<ContextClosedEvent>, Or
         }
     }
 
-    /** The beans that exist already. */
+    /** The {@link Coordination} beans that have already been created. */
     static List<Coordination> coordinations(ConfigurableListableBeanFactory beans) {
         List<Coordination> all = new ArrayList<>();
         for (String name : beans.getBeanNamesForType(Coordination.class, false, false)) {

@@ -13,7 +13,10 @@ import org.mapdb.DataOutput2;
 import org.mapdb.MapExtra;
 import org.mapdb.Serializer;
 
-/** Lists MapDB's collections for {@link StateRows}. An empty collection, or a counter at 0, is like a missing one. */
+/**
+ * Lists the contents of MapDB's collections as {@link StateRows}. An empty collection or a counter at 0 yields no rows,
+ * so it compares equal to one that does not exist.
+ */
 final class CollectionRows {
     private static final Set<Object> INITIAL = Set.of("0", "false", "null");
 

@@ -34,7 +34,7 @@ public record LogReport(
         unreadable = List.copyOf(unreadable);
     }
 
-    /** Whether there is not corruption. */
+    /** Whether the log is free of corruption. */
     public boolean isSound() {
         return damages.isEmpty();
     }

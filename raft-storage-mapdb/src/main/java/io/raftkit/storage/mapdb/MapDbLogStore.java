@@ -70,7 +70,7 @@ public final class MapDbLogStore implements LogStore, RiskSource, Verifiable {
     @Override
     public synchronized RecoveredLog recover(Context context) {
         if (running != null) {
-            throw new IllegalStateException("the log in " + directory + " is recovered already");
+            throw new IllegalStateException("the log in " + directory + " has already been recovered");
         }
         Ownership ownership = Ownership.take(directory, claim(context));
         SegmentedLog log;

@@ -68,7 +68,7 @@ public final class MapDbSharedLog implements SharedLog, RiskSource {
     @Override
     public synchronized Incarnation recover(Context context) {
         if (running != null) {
-            throw new IllegalStateException("the log in " + directory + " is recovered already");
+            throw new IllegalStateException("the log in " + directory + " has already been recovered");
         }
         Ownership.Claim claim = SharedSegmentLog.claim(context, () -> draw(context.random()));
         Ownership ownership = Ownership.take(directory, claim);

@@ -54,7 +54,9 @@ final class StateFormat {
 
     private StateFormat() {}
 
-    /** Whether a node has written this position in a cluster whose members may be earlier releases. */
+    /**
+     * Whether the position records a feature level below 2, so that earlier releases must be able to read the state.
+     */
     private static boolean needsEarlierFormat(Bytes position) {
         try {
             DataInputStream source = new DataInputStream(position.asInputStream());
@@ -65,7 +67,7 @@ final class StateFormat {
             Configuration configuration = Configuration.decode(Bytes.wrap(source.readNBytes(source.readInt())));
             return configuration.levels().features() < Levels.REVISED_RULES;
         } catch (IOException | RuntimeException e) {
-            return false; // not the position of a node
+            return false; // the position has another format, so it was not written by a node
         }
     }
 
@@ -131,12 +133,13 @@ final class StateFormat {
         DataInputStream in = new DataInputStream(peeked);
         int magic = in.readInt();
         if (magic != PAGES && magic != CELLS && magic != RECORDS) {
-            throw new IOException("this is not the state of a " + MapDbState.class.getSimpleName());
+            throw new IOException("the snapshot was not written by a " + MapDbState.class.getSimpleName());
         }
         int first = in.readUnsignedByte();
-        if (first == 0xFF) { // the -1 that follows the last page
+        // The end marker -1 follows the header directly, so the snapshot has no pages.
+        if (first == 0xFF) {
             throw new IOException("the snapshot is empty: it was taken of a MapDbState that was never committed."
-                    + " Its data is only in a log that still begins at the first entry");
+                    + " The data can be recovered only from a log that was never compacted");
         }
         peeked.unread(first);
         beforeChange.run();

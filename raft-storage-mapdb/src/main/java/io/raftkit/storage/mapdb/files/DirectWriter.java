@@ -50,7 +50,7 @@ public final class DirectWriter implements Closeable {
     private final ByteBuffer lastBlock;
     private long lastBlockAt = NOTHING;
     private final long finalBlockAt;
-    /** Null until it is written. */
+    /** The cached content of the file's final block; null if it is not cached. */
     private @Nullable ByteBuffer finalBlock;
 
     /** The file is zero from this offset on; {@code Long.MAX_VALUE} if that is not known. */
@@ -132,7 +132,7 @@ public final class DirectWriter implements Closeable {
                 && bytes.alignmentOffset(bytes.position(), blockBytes) == 0;
     }
 
-    /** Forgets the last block if it was overwritten. */
+    /** Discards the cached last block and the cached final block, if this write has overwritten them. */
     private void wrote(long offset, int count) {
         if (lastBlockAt >= offset && lastBlockAt < offset + count) {
             lastBlockAt = NOTHING;

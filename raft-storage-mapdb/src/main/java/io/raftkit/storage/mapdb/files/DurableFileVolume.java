@@ -142,7 +142,7 @@ public final class DurableFileVolume extends Volume {
 
     private FileChannel writer() throws IOException {
         if (writer == null) {
-            throw new IOException("it is open for reading only");
+            throw new IOException("the file is open for reading only");
         }
         return writer;
     }

@@ -75,7 +75,10 @@ public record StoreDirectory(Path path) {
         return path.resolve(SPARE + number + ".tmp");
     }
 
-    /** Deletes the spares of an earlier process: their names may not be durable. */
+    /**
+     * Deletes the segment files that an earlier process kept for reuse. They cannot be reused safely, because their
+     * renaming may not be durable.
+     */
     public void deleteSpares() throws IOException {
         for (String name : names()) {
             if (name.startsWith(SPARE) && name.endsWith(".tmp")) {

@@ -48,7 +48,10 @@ public final class BatchFormat {
     /** Length of the longest header. */
     public static final int MAX_HEADER_BYTES = HARD_STATE_AT + HardStateFormat.MAX_BYTES + Integer.BYTES;
 
-    /** The batch's checksum covers the bytes before it, and those from here on. */
+    /**
+     * The offset after the batch's checksum field. The checksum covers the header before that field, and from this
+     * offset on.
+     */
     public static final int CHECKED_FROM = 12;
 
     /** The batch's checksum covers this many bytes of each record: its length and checksum. */

@@ -35,7 +35,10 @@ public final class BatchReader {
     private final Window window;
     private final SegmentSearch search;
 
-    /** A reader for a segment. Batches are valid as long as the bytes that the window returns. */
+    /**
+     * Creates a reader for a segment. The batches that it returns share the window's bytes, and are valid only as long
+     * as those bytes are.
+     */
     public BatchReader(Window window, SegmentFrame frame) {
         this.window = window;
         this.checksum = frame.checksum();

@@ -229,7 +229,8 @@ public final class Survey {
 
     /** Reads all batches of the segment, and returns the end of the last one. */
     private long scan(Volume volume, SegmentFrame frame, boolean isActive) {
-        // Read the mark first. Otherwise a running node could mark batches that this scan has not seen.
+        // Read the DurableMark before the batches. Otherwise a running node could mark batches as durable that this
+        // scan has not seen.
         long marked = size == frame.size() ? DurableMark.read(volume, frame) : -1;
         BatchReader reader = new BatchReader(Window.of(volume, Math.min(size, frame.batchesEnd())), frame);
         long at = SegmentHeader.BYTES;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * segment is not reused.
  */
 final class ReadPlan {
-    /** Runs that are at most this far apart are fetched with a single read. */
+    /** Runs of records (see {@link SparseIndex}) that are at most this far apart are fetched with a single read. */
     private static final int GAP_BYTES = 4096;
 
     private static final int PIECE_BYTES = 8 << 20;
@@ -34,7 +34,7 @@ final class ReadPlan {
     private final long maxBytes;
     private final List<Extent> extents = new ArrayList<>();
     private long lastIndex;
-    /** Minimum size of the planned entries. */
+    /** A lower bound for the total size of the planned entries. */
     private long bytes;
 
     private boolean full;
