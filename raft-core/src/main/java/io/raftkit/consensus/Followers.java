@@ -28,7 +28,10 @@ final class Followers {
     /** A probe carries one entry: the first entry of a new leader is then replicated in one round trip. */
     private static final int PROBE_ENTRIES = 1;
 
-    /** The index of the first leader's no-op. A log ends here if that leader crashed before it raised the levels. */
+    /**
+     * The index of the first leader's no-op entry. A log ends here if that leader crashed before it appended the
+     * configuration that raises the cluster's {@link Levels}.
+     */
     private static final long FIRST_NO_OP_INDEX = 2;
 
     private final Server server;
@@ -39,7 +42,8 @@ final class Followers {
         this.server = server;
         this.reads = reads;
         configured();
-        if (server.log.lastIndex() <= FIRST_NO_OP_INDEX) { // later, the levels from the bootstrap may be stale
+        // Only a new cluster can use the levels that its members reported at the bootstrap. Later they may be stale.
+        if (server.log.lastIndex() <= FIRST_NO_OP_INDEX) {
             forEachPeer(
                     (id, follower) -> follower.understands(server.levelsOfFirstMembers.getOrDefault(id, Levels.NONE)));
         }
@@ -61,8 +65,9 @@ final class Followers {
     }
 
     /**
-     * Forgets the progress of a member whose log may be empty again. That does not count as a response: a member that
-     * can send but not receive introduces itself again and again.
+     * Forgets the progress of a member whose log may be empty again. The time of the last contact stays unchanged.
+     * Otherwise a member that can send but not receive would look alive, because it repeats {@link Message.Introduce}
+     * forever.
      */
     void restart(Member member) {
         start(member, lastContact(member.id()));
@@ -87,7 +92,10 @@ final class Followers {
         });
     }
 
-    /** The highest levels that all members support. A member that has not reported counts with the levels in use. */
+    /**
+     * The highest levels that all members support. A member that has not reported its levels is assumed to support only
+     * those that the cluster already uses.
+     */
     Levels understoodByAll() {
         return understoodBy(id -> true);
     }
@@ -129,7 +137,10 @@ final class Followers {
         return isAlive(id) && (follower == null || !follower.isDisconnected);
     }
 
-    /** The last contact, or the first report of a hung disk: answers to heartbeats alone commit nothing. */
+    /**
+     * When the follower was last able to store entries: its last contact or, if its disk hangs, when it first reported
+     * that. A follower with a hung disk still answers heartbeats, but cannot help to commit.
+     */
     long lastWorking(NodeId id) {
         Progress follower = progress.get(id);
         return follower == null || id.equals(server.self)
@@ -231,7 +242,10 @@ final class Followers {
         }
     }
 
-    /** Sends a heartbeat of the latest round to a majority: to the members that have answered the latest rounds. */
+    /**
+     * Sends a heartbeat of the latest round to just enough voters for a majority. Prefers the voters that have answered
+     * the most recent rounds.
+     */
     void heartbeatToMajority() {
         List<NodeId> latestFirst = new ArrayList<>(server.quorum().all());
         latestFirst.sort(Comparator.comparingLong(this::round).reversed());

@@ -18,12 +18,15 @@ public interface HostHeartbeats {
         return 0;
     }
 
-    /** The factor for the heartbeat interval: more than 1 while messages between the hosts wait long. */
+    /** The multiplier for the heartbeat interval; more than 1 while overload delays messages between hosts. */
     default int heartbeatFactor() {
         return 1;
     }
 
-    /** The factor for the election timeout: at least the {@link #heartbeatFactor} of this host and of the others. */
+    /**
+     * The multiplier for the election timeout: at least the {@link #heartbeatFactor} of this host, and that of each
+     * other host.
+     */
     default int timeoutFactor() {
         return 1;
     }

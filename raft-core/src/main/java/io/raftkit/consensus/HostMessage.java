@@ -34,8 +34,10 @@ public sealed interface HostMessage extends Message {
      * Asks the target host of a move to create a replica and report its progress. Sent repeatedly.
      *
      * @param cluster the cluster that the group must belong to
-     * @param move a random number that identifies the move; negative if the target may be a drained host
-     * @param ticket from a response; only with a valid one does the target create a replica
+     * @param move a random number that identifies the move; negative if the target must accept the replica even when it
+     *     is drained
+     * @param ticket a single-use number from an earlier {@link MoveResponse}. The target creates a replica only for a
+     *     valid ticket, so that a delayed request cannot bring back a removed replica
      */
     record MoveRequest(GroupId group, ClusterId cluster, long move, long ticket) implements HostMessage {
         /** Asks for a ticket. */
@@ -53,10 +55,15 @@ public sealed interface HostMessage extends Message {
     record MoveResponse(long move, long ticket, Incarnation incarnation, long applied, String refusal)
             implements HostMessage {}
 
-    /** Asks a leader to move a replica or to confirm its removal, or answers that. The content is internal. */
+    /**
+     * Carries an encoded {@code PlacementMessage}: a request that a leader move a replica or confirm its removal, or
+     * the answer to such a request. The encoding is internal.
+     */
     record Placing(Bytes content) implements HostMessage {}
 
-    /** The sender's replica of the envelope's group has stopped. It follows the last message of that replica. */
+    /**
+     * The sender's replica of the envelope's group has stopped. This message is sent after the replica's last message.
+     */
     record GroupGone() implements HostMessage {}
 
     /**

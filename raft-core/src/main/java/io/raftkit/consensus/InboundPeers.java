@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class InboundPeers {
     private static final int MAX_CALLERS = 64;
 
-    /** Election timeouts that a caller has to answer. */
+    /** How long the newcomer waits for an answer from a peer that has connected, in election timeouts. */
     private static final int TIMEOUTS_PER_ANSWER = 10;
 
     private final Server server;
@@ -27,7 +27,10 @@ final class InboundPeers {
     /** Connected hosts. They are asked too, because a leaderless replica sends nothing until its next election. */
     private final Set<NodeId> hosts = new TreeSet<>();
 
-    /** Null before the first step: the transport does not listen yet while the server recovers. */
+    /**
+     * When the bootstrap delay began. Null before the first step, because the transport does not accept connections
+     * while the server recovers.
+     */
     private @Nullable Long listensSince;
 
     InboundPeers(Server server, Duration listening) {
@@ -56,7 +59,7 @@ final class InboundPeers {
         return hosts.contains(peer) && !calledAt.containsKey(peer);
     }
 
-    /** The servers that have called or answered lately. */
+    /** The peers that have connected or answered within the last {@link #TIMEOUTS_PER_ANSWER} election timeouts. */
     List<NodeId> recent() {
         calledAt.values().removeIf(time -> server.now() - time > TIMEOUTS_PER_ANSWER * server.electionTimeout());
         return List.copyOf(calledAt.keySet());

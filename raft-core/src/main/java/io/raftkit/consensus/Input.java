@@ -90,8 +90,8 @@ public sealed interface Input {
     }
 
     /**
-     * The {@linkplain HostHeartbeats beats} of a server's host have stopped or resumed. For this server's own host: its
-     * disk hangs.
+     * The {@linkplain HostHeartbeats heartbeats} of a peer's host have stopped or resumed. If {@code peer} is this
+     * server, the input means that the disk of its own host hangs.
      */
     record HostChanged(NodeId peer) implements Input {
         @Override
@@ -149,7 +149,9 @@ public sealed interface Input {
     /**
      * A snapshot of this server's state is durable.
      *
-     * @param keepAfter compact at least up to this entry: more would exceed the bytes that are kept for slow followers
+     * @param keepAfter the log is compacted at least up to this index, even if fewer entries than
+     *     {@code RaftConfig.trailingEntries} then remain for slow followers. Used to keep the log within its limits in
+     *     bytes, and to free disk space
      */
     record SnapshotTaken(Snapshot snapshot, long keepAfter) implements Input {
         /** Keeps as many entries as {@code RaftConfig.trailingEntries} says. */

@@ -27,7 +27,10 @@ final class Leader extends Role {
     private final UncommittedBytes uncommitted = new UncommittedBytes();
     private long heartbeatAt;
 
-    /** The entry by which this leader raised the levels at its election; 0 if none. Reads wait for it too. */
+    /**
+     * The index of the configuration by which this leader raised the cluster's levels right after its election; 0 if it
+     * did not. A read is answered only after that entry is applied.
+     */
     private long levelsIndex;
 
     private Leader(Server server) {
@@ -44,8 +47,9 @@ final class Leader extends Role {
 
     /**
      * Begins with a no-op entry of its own term. Committing it commits all entries before it (§5.4.2, §8). If the
-     * leader can raise the levels already, as the first leader of a cluster can, that follows at once: it changes no
-     * majority, so it need not wait as a change of members does.
+     * leader already knows that all members support higher levels, as the first leader of a cluster can, it also
+     * appends a configuration with those levels. Unlike a membership change, that entry need not wait for the no-op to
+     * commit, because it changes no majority.
      */
     static Role elected(Server server) {
         Leader leader = new Leader(server);
@@ -125,7 +129,8 @@ final class Leader extends Role {
     @Override
     long deadline() {
         if (marks.isQuiet()) {
-            return heartbeatAt; // the host reports a silent follower
+            // No timer for CheckQuorum is needed: the host reports when a follower's host stops sending heartbeats.
+            return heartbeatAt;
         }
         long next = Math.min(Math.min(heartbeatAt, transfer.deadline()), Math.min(notices.deadline(), quorumLostAt()));
         return server.hasCommittedInItsTerm() ? Math.min(next, reads.deadline()) : next;
@@ -164,7 +169,8 @@ final class Leader extends Role {
 
     private void heartbeat() {
         if (marks.isQuiet() && marks.isAwaiting()) {
-            marks.wake(); // a replica has stopped on a live host, or a message was lost
+            // A follower has not acknowledged the last quiet mark: its replica has stopped, or a message was lost.
+            marks.wake();
         }
         if (marks.mayMark() && transfer.isIdle() && membership.isIdle()) {
             mark();
@@ -193,8 +199,8 @@ final class Leader extends Role {
     }
 
     /**
-     * Sends quiet marks instead of heartbeats. A leader that is already quiet stays quiet while it awaits the
-     * responses.
+     * Sends {@link QuietMessage.Mark} instead of ordinary heartbeats, so that the idle group becomes or stays quiet. A
+     * leader that is already quiet stays quiet while it awaits the responses.
      */
     private void mark() {
         marks.mark();
@@ -206,7 +212,7 @@ final class Leader extends Role {
     public Role onQuietMessage(QuietMessage message) {
         if (message instanceof QuietMessage.Acknowledgement answer && marks.acknowledged(server.sender(), answer)) {
             if (!membership.isIdle()) {
-                wake(); // the follower supports higher levels now
+                wake(); // a configuration change is due, for example because the follower now supports higher levels
             } else if (!marks.isAwaiting()) {
                 heartbeatAt = marks.rest();
             }
@@ -255,7 +261,10 @@ final class Leader extends Role {
         return this;
     }
 
-    /** If nothing else is uncommitted, a command is accepted even if it is larger than the limit. */
+    /**
+     * Whether the next command would be the only uncommitted one. Such a command is accepted even if it exceeds
+     * {@code maxUncommittedBytes}.
+     */
     private boolean isFirstOfAll(List<LogEntry> entries) {
         return entries.isEmpty() && uncommitted.total() == 0;
     }
@@ -318,7 +327,8 @@ final class Leader extends Role {
             if (followers.hasLostEntries(follower, response)) {
                 membership.lostEntries(from, follower.matchIndex());
             }
-            // The follower compared its address with the current configuration: the response is not a late one.
+            // Accept a new address only from a follower whose log has the current configuration. An older response
+            // compared the address with an outdated configuration.
             boolean isCurrent = response.success() && response.match().index() >= server.configurationIndex();
             if (isCurrent && !response.address().isEmpty()) {
                 membership.moved(from, response.address());
@@ -342,8 +352,9 @@ final class Leader extends Role {
     }
 
     /**
-     * Does everything that a follower's progress makes possible. A leader that has removed itself is not among its
-     * followers, so its own disk does not count.
+     * Acts on a follower's response: advances the commit index, confirms reads, sends more entries, and continues a
+     * membership change or a leadership transfer. A leader that has removed itself is not among its followers, so its
+     * own disk does not count.
      */
     private Role answered(NodeId from) {
         advanceCommitIndex();
@@ -430,7 +441,10 @@ final class Leader extends Role {
         }
     }
 
-    /** A follower can answer its reads only when it knows that their index is committed. */
+    /**
+     * Sends the commit index to the followers from which these reads came. A follower can answer a read only when it
+     * knows that the read's index is committed.
+     */
     private void announceCommitTo(List<RequestId> readers) {
         for (RequestId read : readers) {
             followers.announceCommit(read.origin());

@@ -85,7 +85,8 @@ final class LeaderQuiescence {
 
     /**
      * Records the answer of a follower that has become quiet, and returns whether it was awaited. A late answer still
-     * counts as contact: a leader that is woken after each of its marks gets no other responses.
+     * counts as contact: if the leader is woken after each mark that it sends, late answers are the only responses that
+     * it gets.
      */
     boolean acknowledged(NodeId from, QuietMessage.Acknowledgement answer) {
         Progress follower = followers.get(from);

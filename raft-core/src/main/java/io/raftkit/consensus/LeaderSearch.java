@@ -69,7 +69,10 @@ final class LeaderSearch {
         this.joinAs = state.joinAs();
     }
 
-    /** Records the members to ask while the log is still empty. */
+    /**
+     * Records the configuration that has admitted this server. A search asks its members until this server's log has a
+     * configuration.
+     */
     void admitted(Configuration by, long index) {
         admitting = by;
         admittingIndex = index;
@@ -144,14 +147,18 @@ final class LeaderSearch {
     }
 
     /**
-     * Whether the message belongs to a search. A newcomer sends a nonce. Newcomers of older versions send none, but
-     * they ignore {@link Message.Removed}.
+     * Whether the message comes from a server that searches for the leader, rather than from a {@link Newcomer}. Only
+     * newcomers send a nonce. Those of older versions send none and are mistaken for searching servers, which is
+     * harmless because they ignore {@link Message.Removed}.
      */
     static boolean isSearch(Message.Introduce message) {
         return message.nonce() == 0;
     }
 
-    /** Asks the member to add this server if that is due, and contacts the servers in its answer that are new. */
+    /**
+     * Handles a member's answer to the search. Sends that member a join request if this server must join again, and
+     * contacts the servers in the answer that this server does not know yet.
+     */
     void answered(Message.IntroduceResponse response) {
         if (!isSearching || !isNeeded() || response.index() < newestIndex) {
             return;
@@ -183,7 +190,10 @@ final class LeaderSearch {
         return mayJoinAgain() && (rejoinsAfterRemoval || repeatsJoin || leaderDecides);
     }
 
-    /** This server's request to join, with its address among {@code members}. The runtime adds the proof. */
+    /**
+     * This server's request to join, with its address among {@code members}. The runtime later fills in
+     * {@link Message.Join#proof}, which shows that this server may join.
+     */
     Message.Join request(List<Endpoint> members, boolean returns) {
         Endpoint self = members.stream()
                 .filter(member -> member.id().equals(server.self))

@@ -100,7 +100,10 @@ final class LeadershipTransfer {
         progressed();
     }
 
-    /** The best reachable voter: one that is not behind, then with all entries, then by priority and matchIndex. */
+    /**
+     * The reachable voter that is best suited to lead. The criteria, in order: its state machine is not far behind its
+     * log, it has all entries, it has the highest priority, it has the highest matchIndex.
+     */
     private Optional<NodeId> best() {
         return best(id -> true);
     }
@@ -116,7 +119,8 @@ final class LeadershipTransfer {
     }
 
     /**
-     * Picks another target if the chosen voter has just restarted, and another is as ready and has no lower priority.
+     * Replaces a chosen voter that has just restarted (see {@link WarmUp}) by one that has not, if that voter has all
+     * committed entries, is not far behind in applying them, and has at least the same priority.
      */
     private NodeId unlessWarmingUp(NodeId chosen) {
         Predicate<NodeId> isBetter = id -> !followers.isWarmingUp(id)
@@ -212,7 +216,7 @@ final class LeadershipTransfer {
 
     /**
      * Answers the request for a transfer when this server stops leading. If a later term has begun after TimeoutNow was
-     * sent, the target has begun it.
+     * sent, the target is assumed to have started that election, and the request succeeds.
      */
     void abandon() {
         boolean isLater = server.currentTerm() > term;

@@ -65,8 +65,9 @@ final class Lease {
     }
 
     /**
-     * A follower has promised the lease of the current configuration only if it has that configuration. If it also has
-     * this leader's first entry, its log has no other configuration after it.
+     * The last round that the voter has answered, or 0 if its answers do not count for the lease yet. A follower takes
+     * the duration of its promise from the latest configuration in its log. That is known to be the current
+     * configuration only once the follower has both that configuration and this leader's first entry.
      */
     private long promisedRound(NodeId voter) {
         boolean hasPromised = followers.matchIndex(voter) >= Math.max(server.configurationIndex(), firstIndex);

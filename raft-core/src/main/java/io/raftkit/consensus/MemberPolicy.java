@@ -9,8 +9,8 @@ import java.time.Duration;
  * The changes of members that a leader makes without a request.
  *
  * @param keepVoters the number of voters beyond which learners stay spares; 0 for no limit and no swaps
- * @param replaceAfter the silence after which a voter is swapped with a spare
- * @param removeAfter the silence after which a spare or an observer is removed; zero if not set
+ * @param replaceAfter how long a voter must be unresponsive before it is swapped with a spare
+ * @param removeAfter how long a spare or an observer must be unresponsive before it is removed; zero if not set
  */
 public record MemberPolicy(int keepVoters, Duration replaceAfter, Duration removeAfter) {
     private static final Duration LONGEST = Duration.ofDays(36_500);

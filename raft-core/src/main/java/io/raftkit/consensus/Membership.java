@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * configuration is active, the next leader completes the change.
  */
 final class Membership {
-    /** Silence after which a server with an empty disk may take a member's place. */
+    /** How long a member must be unresponsive before a server with its id and an empty disk may replace it. */
     private static final long REPLACEABLE_AFTER_NANOS = 60_000_000_000L;
 
     /** Election timeouts without a response from a new voter after which the change is given up. */
@@ -41,7 +41,7 @@ final class Membership {
 
     private record Pending(RequestId request, Configuration before, Configuration target) {}
 
-    /** A message from a member whose incarnation is not the one in the configuration. */
+    /** Records since when a member has been sending another incarnation than the one in the configuration. */
     private record Sighting(Incarnation incarnation, long since, boolean isReported) {}
 
     private final Server server;
@@ -67,8 +67,9 @@ final class Membership {
     }
 
     /**
-     * Starts a change that an administrator requested, if it is valid and no other change is under way. Higher levels
-     * are no conflict: they rise without a request, and the change keeps them.
+     * Starts a change that an administrator requested, if it is valid and no other change is under way. The request is
+     * still valid if only the levels have risen since the configuration that it expects: the leader raises them on its
+     * own, and the change keeps them.
      */
     void change(Input.ChangeMembership change) {
         Configuration current = server.configuration();
@@ -210,7 +211,10 @@ final class Membership {
         return catchUp(member).isTooSlow() || silence > MAX_SILENT_TIMEOUTS * server.electionTimeout();
     }
 
-    /** Checked before a configuration is appended, because without its majority not even a change back could commit. */
+    /**
+     * Whether a majority of the target's voters responds. Checked before the configuration is appended, because without
+     * that majority nothing could commit any more, not even an entry that reverts the change.
+     */
     private boolean isMajorityReachable(Configuration target) {
         return Quorum.of(target).holds(followers::isAlive);
     }
@@ -274,7 +278,10 @@ final class Membership {
         }
     }
 
-    /** Records the new address of a member, unless a change of members is under way. The member repeats it. */
+    /**
+     * Records the new address of a member, unless a change of members is under way. Skipping it is safe: the member
+     * reports the address in its responses until it is recorded.
+     */
     void moved(NodeId id, String address) {
         Configuration current = server.configuration();
         if (isFree() && !address.isEmpty()) {
@@ -426,8 +433,9 @@ final class Membership {
      * Tells a server that searches for the leader if it was removed. A follower or a deposed leader must not do that:
      * it may not know yet that the server was added.
      *
-     * <p>If this leader remembers no such member, it first reports how far back it remembers. A server that was added
-     * after that learns that its join was lost, and ignores the second report.
+     * <p>If no configuration that this leader remembers names the server's incarnation, the leader sends two reports:
+     * first with the index of the oldest configuration that it remembers, then with the current index. A server that
+     * was added after the first index learns from it that its join was lost, and ignores the second report.
      */
     void reportRemoval(NodeId searching, Incarnation incarnation) {
         if (isReady() && server.quorum().holds(followers::isAlive) && server.isRemoved(searching)) {

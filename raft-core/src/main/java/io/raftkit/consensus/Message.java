@@ -154,8 +154,9 @@ public sealed interface Message
      * @param levels the levels that the follower supports, if they are higher than those in use; else none
      * @param wantsSessions whether a client of the follower needs sessions, which the cluster does not use yet
      * @param isBehind whether the follower's state machine is far behind its log, so that it should not lead
-     * @param diskMicros how long the response has waited for the follower's disk, in microseconds. In one that
-     *     has not waited: how long the disk has completed no pending write, if that exceeds five election timeouts
+     * @param diskMicros how long the response has waited for the follower's disk, in microseconds. A response that has
+     *     not waited reports a hung disk here: the time for which writes have been pending and none has completed, if
+     *     that exceeds five election timeouts
      */
     record AppendEntriesResponse(
             long term,
@@ -203,7 +204,8 @@ public sealed interface Message
      *
      * @param term the leader's
      * @param snapshot the leader's latest
-     * @param firstIndex the first entry of the leader's log: any snapshot that reaches it is sufficient
+     * @param firstIndex the first entry of the leader's log. An older snapshot is sufficient too, if it covers all
+     *     entries before this one
      */
     record InstallSnapshot(long term, Snapshot snapshot, long firstIndex) implements OfTerm {
         @Override
@@ -274,7 +276,7 @@ public sealed interface Message
      * Forwards requests of a follower's clients to the leader, which answers each with a {@link ProposalResponse}.
      *
      * @param proposals commands
-     * @param changes requests of administrators; versions without them ignore them
+     * @param changes membership changes and leadership transfers; older versions, which lack this field, ignore them
      */
     record ForwardProposals(List<Proposal> proposals, List<Change> changes) implements Message {
         /** Forwards commands only. */
@@ -487,12 +489,14 @@ public sealed interface Message
     }
 
     /**
-     * Asks for checksums of the results and events of entries: the leader asks its followers, and a member that was
-     * found to differ asks the voters. Sent only to servers that support {@link Levels#REVISED_RULES}.
+     * Asks for checksums of the state machine's results and events, to detect diverged replicas. Each checksum covers a
+     * run, which is a range of consecutive entries. The leader asks its followers, and a member that was found to have
+     * diverged asks the voters. Sent only to servers that support {@link Levels#REVISED_RULES}.
      *
      * @param firstIndex the first entry of a run; or {@code lastIndex} or the entry before it, for one checksum
      * @param lastIndex the last entry; below {@code firstIndex} to ask for none
-     * @param difference what the leader has found about the receiver, until the receiver has confirmed it
+     * @param difference the divergence that the leader has found in the receiver's state; repeated until the receiver
+     *     has confirmed it
      */
     record RequestChecksums(
             long firstIndex, long lastIndex, @Nullable ReplicaDifference difference) implements Message {
@@ -509,7 +513,7 @@ public sealed interface Message
      * @param lastIndex the request's, or the end of an earlier run if the sender lags or the message is full
      * @param checksums eight bytes for each run of entries, zeros if it is unknown; empty if the sender takes no part
      * @param applicationVersion the version that the sender's application declares
-     * @param difference what this leader or an earlier one has found about the sender's current state
+     * @param difference the divergence that this leader or an earlier one has found in the sender's current state
      */
     record ChecksumsResponse(
             long firstIndex,

@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has an empty log: either the cluster is new, or this server has lost its data. It must find out which before it
- * votes, because a server that lost its data has also lost its votes and acknowledged entries.
+ * The role of a server with an empty log: either the cluster is new, or this server has lost its data. It must find out
+ * which before it votes, because a server that lost its data has also lost its votes and acknowledged entries.
  *
  * <p>A cluster is new if the disks of all members are empty. Newcomers send each other their incarnations. A newcomer
  * that knows the incarnations of all members proposes the cluster that they form. When all have proposed the same
@@ -31,10 +31,11 @@ import org.jspecify.annotations.Nullable;
  * old incarnation and others its new one.
  *
  * <p>The first entry also holds the members' addresses, which each server has from its own user. So a proposal counts
- * only if its sender was given the same list. A difference is reported, because only the user can resolve it. Versions
- * that do not send their list write the first entry by their own; a newcomer then adopts it instead of writing one.
- * Over a transport for 0.1.0, no list arrives and all would wait. So after an election timeout of agreement without any
- * list, the member with the lowest id writes the entry, and the others adopt it.
+ * only if its sender was given the same list. A difference is reported, because only the user can resolve it. Older
+ * versions send no list, and write the first entry from their own list; a newcomer then adopts that entry instead of
+ * writing one. A transport written for 0.1.0 drops the lists, so all newcomers would wait for each other. Therefore,
+ * once all others have proposed the same cluster without a list for an election timeout, the member with the lowest id
+ * writes the entry, and the others adopt it.
  *
  * <p>A late message may contain a proposal that its sender has given up, or the first entry of a cluster whose only
  * copies are lost. Two clusters could start if such a message counted. Each newcomer therefore sends a nonce, which
@@ -61,10 +62,10 @@ final class Newcomer extends Role {
     /** The clusters that the others have proposed since this server's own proposal last changed. */
     private final Map<NodeId, ClusterId> proposals = new TreeMap<>();
 
-    /** The members that propose this server's present cluster without a list. */
+    /** The members that propose the same cluster as this server, but whose messages carry no member list. */
     private final Map<NodeId, Agreement> withoutList = new TreeMap<>();
 
-    /** The times of a member's first and latest equal proposal. */
+    /** When a member first proposed the same cluster as this server, and when it last did. */
     private record Agreement(long since, long until) {}
 
     private final BootstrapConflicts conflicts;
@@ -73,7 +74,7 @@ final class Newcomer extends Role {
 
     private @Nullable Configuration proposal;
 
-    /** The cluster of the others, reported because this server is not a member. */
+    /** The last cluster that was reported for not having this server as a member. Prevents a repeated report. */
     private ClusterId foreign = ClusterId.NONE;
 
     /** Never 0. Begins with a random number, so that it differs from all nonces sent before a restart. */
@@ -83,10 +84,10 @@ final class Newcomer extends Role {
     private long pause;
     private boolean hasLostData;
 
-    /** Whether its own stores show the loss; otherwise only another server has reported it. */
+    /** Whether this server's own stores show that it has lost its data, rather than only another server's answer. */
     private boolean isLossStored;
 
-    /** Counted since this server detected that it has lost its data. */
+    /** How often this server has introduced itself since it detected that it has lost its data. */
     private int introductions;
 
     private Newcomer(Server server, List<Endpoint> members, Message.@Nullable Join request, BootstrapPolicy founding) {
@@ -247,8 +248,9 @@ final class Newcomer extends Role {
     }
 
     /**
-     * Learns the sender's incarnation and proposal. Repeats a new nonce at once, because the sender waits for it. A
-     * late message of a former incarnation changes this server's proposal, but only until the current one answers.
+     * Learns the sender's incarnation and proposal. Sends a new nonce back at once, because the sender counts only
+     * messages that repeat its current nonce. A late message of a former incarnation changes this server's proposal,
+     * but only until the current one answers.
      */
     @Override
     public Role onIntroduce(Message.Introduce message) {
@@ -345,8 +347,9 @@ final class Newcomer extends Role {
     }
 
     /**
-     * Whether this server has the lowest id, and all others have agreed for an election timeout without sending a
-     * member list. They cannot be running 0.1.0, which would have written its own first entry by now.
+     * Whether this server has the lowest id, and all others have proposed the same cluster as this server for an
+     * election timeout without sending a member list. They cannot be running 0.1.0, which would have written its own
+     * first entry by now.
      */
     private boolean allWaitForThisServer() {
         return members.get(0).id().equals(server.self)
@@ -355,10 +358,15 @@ final class Newcomer extends Role {
                         .allMatch(each -> each.until() - each.since() >= server.electionTimeout());
     }
 
-    /** Starts the first election early: there is no leader that it could disturb. */
+    /**
+     * Writes the cluster's first entry and becomes a follower. The first election starts early, because there is no
+     * leader that it could disturb.
+     */
     private Role bootstrap(Configuration first) {
         if (server.log.lastIndex() == 0) {
-            server.levels.releaseVersion(); // there is nothing to replay, and no earlier version
+            // A new cluster has no log to replay and no earlier application version, so there is no reason to withhold
+            // this server's version.
+            server.levels.releaseVersion();
         }
         server.bootstrap(first);
         if (server.log.lastIndex() > 1) {

@@ -45,7 +45,10 @@ final class Progress {
     /** When {@code matchIndex} last advanced, or entries were sent while none were in flight. */
     private long lastProgress;
 
-    /** Since when all acknowledgements have reported a disk without progress; the maximum if the last one did not. */
+    /**
+     * Since when every acknowledgement has reported that the follower's disk hangs; {@link Long#MAX_VALUE} if the last
+     * one did not report that.
+     */
     private long diskHungSince = Long.MAX_VALUE;
 
     /** The last round of heartbeats that the follower has answered. */
@@ -63,7 +66,10 @@ final class Progress {
     /** Whether the connection to the follower has closed since its last response. */
     boolean isDisconnected;
 
-    /** Starts when the follower reconnects, because the leader cannot observe a restart directly. */
+    /**
+     * The period after a restart in which the follower is the last choice for leader. Starts when the follower
+     * reconnects, because the leader cannot observe a restart directly.
+     */
     final WarmUp warmUp = new WarmUp();
 
     /** Whether the follower has acknowledged a quiet mark, so that its host's heartbeats count as contact. */
@@ -148,7 +154,10 @@ final class Progress {
         return lastSnapshotContact >= lastContact - nanos;
     }
 
-    /** Ends the follower's quiet time, in which the leader last had contact at {@code contact}. */
+    /**
+     * Marks the follower as no longer quiet. {@code contact} is the time of the last contact, which may be a heartbeat
+     * of the follower's host.
+     */
     void wake(long contact) {
         isQuiet = false;
         lastContact = contact;
@@ -249,7 +258,10 @@ final class Progress {
         return doubtedSince != Long.MAX_VALUE;
     }
 
-    /** Records a contradiction. Requests of {@code round} and later ones will settle it. */
+    /**
+     * Records that the follower has refused an entry that it had acknowledged. The refusal may be a delayed message;
+     * only another refusal, in {@code round} or later, proves that the entry is lost.
+     */
     void doubt(long round) {
         doubtedSince = round;
         doubtedIndex = matchIndex;

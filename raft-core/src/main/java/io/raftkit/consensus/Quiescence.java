@@ -73,7 +73,7 @@ final class Quiescence {
         return beats.isDiskHung();
     }
 
-    /** Whether a heartbeat has ever come from the peer. */
+    /** Whether the peer is known to run on a host, because a host heartbeat has arrived from it. */
     boolean isOnHost(NodeId peer) {
         return beats.silence(peer, server.now()) != Long.MAX_VALUE;
     }
@@ -103,7 +103,7 @@ final class Quiescence {
         return afterTimeouts(TIMEOUTS_PER_MARK);
     }
 
-    /** When a follower that is marked now stops waiting for the next mark. */
+    /** The deadline for the next mark, for a follower that receives a mark now. */
     long markOverdueAt() {
         return afterTimeouts(TIMEOUTS_UNTIL_OVERDUE);
     }

@@ -363,23 +363,27 @@ public final class RaftCore {
         server.levels.limitVersion(highest);
     }
 
-    /** Sets how this server replaces and removes silent members while it leads. Before any step. */
+    /** Sets how this server replaces and removes unresponsive members while it leads. Call it before the first step. */
     public void use(MemberPolicy policy) {
         server.memberPolicy = policy;
     }
 
-    /** Lets this server ask to join again whenever it was removed. Before any step. */
+    /** Lets this server ask to join again whenever it was removed. Call it before the first step. */
     public void rejoinAfterRemoval() {
         server.search.rejoinsAfterRemoval = true;
     }
-    /** Lets the short logs of a simulation count as long enough for a warm-up after a restart. */
+    /**
+     * For simulations: divides the log length from which a restarted server is the last choice for leader (see
+     * {@link WarmUp}), so that short logs trigger that rule too.
+     */
     public void divideThresholds(int divisor) {
         server.warmUpEntries = WarmUp.MIN_ENTRIES / divisor;
     }
 
     /**
-     * Sets the members whose declarations this server's version or schemas still need. The core cannot derive them from
-     * the levels, which show neither schemas nor a held version.
+     * Sets the members that have yet to declare this server's application version or schemas, and so block an upgrade.
+     * A leader uses this to remove unresponsive spares that block it. The core cannot derive these members from the
+     * levels, which show neither schemas nor a version that awaits confirmation.
      */
     public void awaitDeclarations(List<NodeId> members) {
         server.levels.await(members);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param log the state of the log store
  * @param snapshot the latest snapshot, if any
  * @param members the members as configured by the user; used only to bootstrap a new cluster
- * @param joinAs if this server is to join an existing cluster, whether with a vote; {@code members} are then the
+ * @param joinAs the suffrage with which this server asks to join an existing cluster; {@code members} are then the
  *     servers to ask. Null for a member of a new cluster
  * @param address where others reach this server, to be recorded by the leader; empty if that is not known
  * @param levels the levels that this server supports
@@ -57,7 +57,7 @@ public record RecoveredState(
         this(log, snapshot, members, joinAs, address, levels, HostHeartbeats.NONE);
     }
 
-    /** The state of a server that knows no levels. */
+    /** The state of a server that supports only {@link Levels#NONE}. */
     public RecoveredState(
             RecoveredLog log,
             @Nullable Snapshot snapshot,

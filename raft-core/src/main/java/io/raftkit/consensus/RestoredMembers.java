@@ -20,7 +20,10 @@ import java.util.UUID;
 public final class RestoredMembers {
     private static final long VERSION_BITS = 0xF000;
 
-    /** The UUID version for custom layouts. As after a recovery, it is not that of {@link ClusterId#of}. */
+    /**
+     * The UUID version of a restored cluster's id: 8, for custom layouts. Like the version of a recovered cluster's id,
+     * it differs from the version that {@link ClusterId#of} uses.
+     */
     private static final long VERSION = 0x8000;
 
     private RestoredMembers() {}

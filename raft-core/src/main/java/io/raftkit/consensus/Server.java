@@ -109,7 +109,8 @@ final class Server {
         warmUp.begin(log.lastIndex(), now);
         logged(state.log().lastTimestamp());
         configurations.append(state.log().configurations());
-        if (state.snapshot() == null) { // else the log may lack the latest one: see startFrom
+        // With a snapshot, the log may lack the latest configuration, so startFrom adopts it later.
+        if (state.snapshot() == null) {
             adoptLatestConfiguration();
         }
     }
@@ -404,7 +405,9 @@ final class Server {
      */
     void snapshotTaken(Snapshot snapshot, long keepAfter) {
         if (snapshot.index() < snapshotIndex || snapshot.index() > commitIndex) {
-            return; // a state on disk is ahead of the commit index if it has restored a snapshot before the log
+            // The snapshot is outdated, or ahead of the commit index. The latter happens if a state on disk has
+            // restored a snapshot that the log has not installed yet.
+            return;
         }
         snapshotIndex = snapshot.index();
         long upTo = Math.min(snapshotIndex, Math.max(snapshotIndex - config.trailingEntries(), keepAfter));

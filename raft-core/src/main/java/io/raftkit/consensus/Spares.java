@@ -69,8 +69,8 @@ final class Spares {
     }
 
     /**
-     * Whether the group may become quiet. Before a change, it stays awake and asks the silent member with each
-     * heartbeat.
+     * Whether the group may become quiet. If a promotion or removal could become due while the group is quiet, it stays
+     * awake, so that each heartbeat gives the unresponsive member a chance to answer.
      */
     boolean isIdle() {
         long ahead = server.quietness.longestRest();
@@ -100,7 +100,7 @@ final class Spares {
         return members(member -> member.isVoter() && silences.reaches(member.id(), policy.replaceAfter(), ahead));
     }
 
-    /** The members without a vote that are to be removed. */
+    /** The unresponsive non-voters that are due for removal within {@code ahead} nanoseconds. */
     private List<Member> gone(long ahead) {
         Configuration current = server.configuration();
         if (!policy.removeAfter().isZero()) {

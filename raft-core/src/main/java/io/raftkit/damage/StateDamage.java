@@ -44,7 +44,7 @@ public final class StateDamage extends DamageRecord {
         super(directory);
     }
 
-    /** Connects the store, once it is open, and verifies it if a previous run has found damage. */
+    /** Registers the opened store and its verifier. Verifies the store if a previous run has found corruption. */
     public void opened(Verifier ofStore, Closeable opened) throws IOException {
         passes = ofStore;
         store = opened;
@@ -62,7 +62,8 @@ public final class StateDamage extends DamageRecord {
     /** Reports damage, and returns the exception for the read that has found it. */
     public DamagedStateException found(DamagedStateException damage) {
         String description = String.valueOf(damage.getMessage());
-        if (isWatched() && damage().isEmpty()) { // before the report, which may trigger the repair at once
+        // Write the marker file before the report, which may trigger the repair at once.
+        if (isWatched() && damage().isEmpty()) {
             try {
                 DurableFiles.write(directory.resolve(NOTE), Bytes.utf8(description + "\n"));
             } catch (IOException e) {
@@ -95,8 +96,9 @@ public final class StateDamage extends DamageRecord {
     }
 
     /**
-     * Keeps the last entry and the members of a durable commit outside the state: with a stand-in, the node needs them
-     * to ask for another state. Needs no sync, because an older copy is still true, and a torn one is ignored.
+     * Keeps the last entry and the members of a durable commit outside the state: if the state cannot be opened, the
+     * node needs them to ask its peers for a replacement. Needs no sync, because an older copy is still true, and a
+     * torn one is ignored.
      */
     public void committed(SnapshotMetadata commit) {
         Bytes encoded = new Snapshot(commit, 0, 0).encode();
@@ -142,7 +144,8 @@ public final class StateDamage extends DamageRecord {
                 if (MachineStack.of(standIn).verifier().damage().isPresent()) {
                     return standIn;
                 }
-                if (standIn instanceof AutoCloseable closeable) { // it would be mistaken for a new state
+                // The result reports no damage, so it is not used: it would be mistaken for a new, empty state.
+                if (standIn instanceof AutoCloseable closeable) {
                     closeable.close();
                 }
             } catch (Exception e) {

@@ -28,7 +28,8 @@ public final class Lineage {
     private static final long LOW_RANDOM = 0x3FL << 56;
     private static final int MAX_VOTERS = 0xF;
 
-    // The UUID versions, by which StoreOwnership knows whether a log may span two clusters.
+    // The UUID versions of restored and of recovered clusters. StoreOwnership reads the version to decide whether a log
+    // may hold entries of two clusters.
     private static final long RESTORED = 0x3000;
     private static final long RECOVERED = 0x4000;
 

@@ -25,7 +25,10 @@ public sealed interface Step {
     /** Like a {@link Move} without a source: the target becomes one more voter. */
     record Add(GroupId group, ClusterId cluster, Endpoint target) implements Step {}
 
-    /** Deletes this host's replica, if the leader among these members confirms that its removal is committed. */
+    /**
+     * Deletes this host's replica, once the group's leader confirms that the replica's removal is committed. The host
+     * sends its question to {@code members}.
+     */
     record Discard(GroupId group, ClusterId cluster, Incarnation incarnation, List<Endpoint> members) implements Step {}
 
     /** Sets whether this host refuses replicas and leaders, also after a restart. */

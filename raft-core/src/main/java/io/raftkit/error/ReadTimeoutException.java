@@ -19,7 +19,10 @@ public final class ReadTimeoutException extends RaftException {
         this.wasBegun = wasBegun;
     }
 
-    /** Whether the node has reported that it is still executing the query. A retry may hold up a second node. */
+    /**
+     * Whether the node has reported that it is still executing the query. A retry at another node may keep that node
+     * busy with the same slow query.
+     */
     public boolean wasBegun() {
         return wasBegun;
     }

@@ -54,7 +54,7 @@ public final class ClosedReplica {
         return new MarkedLog(opener.log(plan), found -> {
             if (!found.incarnation().equals(replica.node().incarnation())) {
                 throw new StorageException("groups(..) of " + settings + " does not give group " + replica.group()
-                        + " the log with which it ran: set log(..) there");
+                        + " the log with which it ran: set the same log(..) in groups(..)");
             }
             return found.incarnation();
         });

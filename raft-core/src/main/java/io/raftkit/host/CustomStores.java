@@ -56,8 +56,9 @@ final class CustomStores {
             boolean isLeftOver =
                     removedLog(group).equals(Optional.of(found.incarnation().toString()));
             Optional<String> known = presentLog(group, replica);
-            // A cleared log takes the replica's incarnation. If that is already recorded, a crash has undone the
-            // clearing, so clear the log again.
+            // The log of a removed replica is cleared for reuse, and then gets the new replica's incarnation. If that
+            // incarnation is recorded but the old log is still there, a crash has undone the clearing, so clear the log
+            // again.
             boolean isEmptied = isLeftOver
                     && known.map(replica.toString()::equals).orElse((joins && !isOnlyCopy(found)) || found.isEmpty());
             if (isLeftOver && !isEmptied && known.isEmpty()) {
@@ -113,7 +114,12 @@ final class CustomStores {
                 try {
                     DurableFiles.write(directory.removedLog(group), Bytes.utf8(log + "\n"));
                 } catch (IOException e) { // a removal must work on a full disk
-                    LOG.warn("{} cannot record the removal of group {}: delete the group's stores", settings, group, e);
+                    LOG.warn(
+                            "{} cannot record the removal of group {}: delete the group's stores. Otherwise a new"
+                                    + " replica of the group may start with the old data",
+                            settings,
+                            group,
+                            e);
                 }
             }
         });

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param members the initial members; null if none were set
  * @param log null for the shared log
  * @param snapshots null for the host's default snapshot store
- * @param filling null to leave the stores of a new replica empty
+ * @param filling writes the initial data of a new replica, such as a backup; null to leave its stores empty
  * @param onRemoval deletes the data of the group's own stores; may be null
  * @param isOfSetup whether the host's {@code groups(..)} sets a state machine, so that the host can start the group
  * @param assembly creates the node, without starting it

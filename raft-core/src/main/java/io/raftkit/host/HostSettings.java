@@ -32,7 +32,7 @@ public record HostSettings(
         return self.id();
     }
 
-    /** Random numbers for one part of the host. From any thread. */
+    /** Creates a random generator for one component of the host. May be called from any thread. */
     public RandomGenerator newRandom() {
         synchronized (random) {
             return new SplittableRandom(random.nextLong());

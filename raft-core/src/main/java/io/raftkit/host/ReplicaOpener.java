@@ -70,7 +70,8 @@ final class ReplicaOpener {
                 && named.members().stream().anyMatch(member -> member.id().equals(settings.id()));
         FirstMembers waiting = FirstMembers.waiting(settings.self());
         if (checkLog().lastIndex() > 0) {
-            return named != null && isNamed ? named : waiting; // the replica may have moved here
+            // A replica that was moved to this host is not among the configured members. It waits for its leader.
+            return named != null && isNamed ? named : waiting;
         }
         HostDirectory directory = ports.directory();
         if (named != null && isNamed && isRequested) {
@@ -109,8 +110,8 @@ final class ReplicaOpener {
                         + ": set log(..) at every start, or remove the replica");
             }
             if (plan.log() != null && stored.isEmpty()) {
-                var unused =
-                        log.write(new LogWrite(HAS_OWN_LOG, LogWrite.NO_TRUNCATION, List.of())); // durable by close
+                // The result is not awaited, because closing the log makes the write durable.
+                var unused = log.write(new LogWrite(HAS_OWN_LOG, LogWrite.NO_TRUNCATION, List.of()));
             } else if (plan.log() != null && !hasOwnLog) {
                 throw new IllegalStateException("group " + group + " is stored in the shared log of " + settings
                         + ": leave out log(..), or remove the replica");

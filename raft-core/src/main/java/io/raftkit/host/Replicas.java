@@ -113,7 +113,12 @@ public final class Replicas implements AutoCloseable {
                     directory.delete(group, incarnation);
                 }
             } catch (StorageException e) {
-                LOG.warn("{} cannot undo a creation of group {} that may have been interrupted", settings, group, e);
+                LOG.warn(
+                        "{} cannot undo a creation of group {} that may have been interrupted. It checks the replica"
+                                + " again at its next start",
+                        settings,
+                        group,
+                        e);
             }
         });
     }

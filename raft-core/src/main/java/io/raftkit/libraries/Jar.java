@@ -19,7 +19,10 @@ record Jar(String artifact, String className) {
         return found == null ? "no " + artifact : describe(found.toString().replace(file, ""));
     }
 
-    /** Maven, Gradle and Spring Boot all keep the version in the name of the file. */
+    /**
+     * Describes the artifact found at {@code location}. Takes the version from the jar's file name, where Maven, Gradle
+     * and Spring Boot all keep it.
+     */
     String describe(String location) {
         Matcher version = Pattern.compile(Pattern.quote(artifact) + "-(\\d[^/!]*)\\.jar!/$")
                 .matcher(location);

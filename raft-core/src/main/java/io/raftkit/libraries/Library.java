@@ -39,7 +39,7 @@ public enum Library {
             "eclipse-collections-api api.LongIterable",
             "eclipse-collections impl.Counter");
 
-    /** Ends the search in causes that form a cycle. */
+    /** Limits how many causes of an exception are inspected, because they may form a cycle. */
     private static final int MAX_CAUSES = 16;
 
     private final String title;
@@ -71,7 +71,8 @@ public enum Library {
      */
     public static Optional<String> explain(Throwable failure) {
         List<Throwable> errors = linkageErrorAndCauses(failure);
-        // A message names what is missing. If it does not, the library has thrown the error itself.
+        // Look for the library's package in the error messages, which usually name the missing class or method. Failing
+        // that, look at the classes that threw the errors.
         return Stream.concat(
                         errors.stream().map(error -> String.valueOf(error.getMessage())),
                         errors.stream().flatMap(error -> thrower(error).stream()))
@@ -108,8 +109,8 @@ public enum Library {
     }
 
     /**
-     * The end of a message about a missing library: the flag for these optional modules, which the JVM does not load
-     * by itself. Empty on the class path.
+     * Returns advice to append to a message about a missing library: add these optional modules with
+     * {@code --add-modules}, because the JVM does not load them by itself. Empty if RaftKit runs on the class path.
      */
     public static String flagFor(String modules) {
         return Library.class.getModule().isNamed()

@@ -72,7 +72,7 @@ public final class AbsentMachine {
             }
             byte[] command = source.readNBytes(Math.max(0, length));
             if (command.length != length) {
-                throw new EOFException("the snapshot is damaged: a command of " + length + " bytes");
+                throw new EOFException("the snapshot is damaged: a command of " + length + " bytes cannot be read");
             }
             return new Missed(context, Bytes.wrap(command));
         }

@@ -99,7 +99,8 @@ public final class AbsentMachines implements RiskSource {
     }
 
     /**
-     * The further parts of a snapshot: {@link #MISSED}, and then each state under its own name.
+     * Captures the snapshot parts for the absent state machines: {@link #MISSED}, and then each state under its own
+     * name.
      *
      * @param isShared whether the snapshot would use the multi-machine format even without the absent state machines
      */
@@ -123,12 +124,12 @@ public final class AbsentMachines implements RiskSource {
         return all;
     }
 
-    /** Begins to restore a snapshot. */
+    /** Forgets all absent state machines. Called before a snapshot is restored. */
     public void clear() {
         parts.clear();
     }
 
-    /** Reads the part {@link #MISSED}, and returns the argument of {@link #capture}. */
+    /** Reads the part {@link #MISSED}, and returns the flag {@code isShared} that {@link #capture} stored in it. */
     public boolean restoreMissed(DataInputStream source) throws IOException {
         boolean isShared = source.readBoolean();
         for (int left = source.readInt(); left > 0; left--) {
@@ -166,7 +167,7 @@ public final class AbsentMachines implements RiskSource {
         return parts.remove(address);
     }
 
-    /** Ends the restoring of a snapshot. */
+    /** Called after a snapshot is restored. Drops the removed state machines, and reports the absent ones as risks. */
     public void restored() {
         parts.keySet().removeIf(isRemoved);
         report();

@@ -117,7 +117,7 @@ public final class Blocks {
                 isAtEnd = left == 0;
             }
             if (left < 0 || left > MAX_BYTES) {
-                throw new IOException("the snapshot is damaged: a block of " + left + " bytes");
+                throw new IOException("the snapshot is damaged: a block of " + left + " bytes is impossible");
             }
             return left;
         }

@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The reflection behind {@link MachineStack}: which optional methods the class of a state machine implements. A method
- * is neither inherited nor overridden if that is unknown, as for a JDK proxy.
+ * The reflection behind {@link MachineStack}: which optional methods the class of a state machine implements. If
+ * reflection cannot tell, as for a JDK proxy, a method is in neither {@code inherited} nor {@code overridden}.
  *
  * @param optional the names of the default methods in its state machine interfaces, typed or not
  */
@@ -25,7 +25,7 @@ record MachineClass(Set<String> optional, Set<String> inherited, Set<String> ove
     private static final ClassValue<MachineClass> CACHE = new ClassValue<>() {
         @Override
         protected MachineClass computeValue(Class<?> type) {
-            // A generated subclass, such as a Spring proxy, overrides every method.
+            // A generated subclass, such as a Spring proxy, overrides every method, so inspect its superclass instead.
             Class<?> parent = type.getSuperclass();
             return analyze(parent != null && type.getName().contains("$$") ? parent : type);
         }

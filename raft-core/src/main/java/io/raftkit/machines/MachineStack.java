@@ -195,7 +195,9 @@ public final class MachineStack implements RiskSource {
                 .toList();
     }
 
-    /** Describes each wrapper that fails to delegate a needed method. Each text follows the name of the node. */
+    /**
+     * Describes each wrapper that fails to delegate a needed method. The caller logs each text after the node's name.
+     */
     public List<String> warnings() {
         List<String> warnings = new ArrayList<>();
         for (Layer layer : all) {

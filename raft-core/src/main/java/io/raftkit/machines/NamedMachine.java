@@ -170,7 +170,11 @@ public final class NamedMachine implements RiskSource {
             return Bytes.wrap(state.toByteArray());
         } catch (IOException | RuntimeException e) {
             // Not fatal, just as a failed capture does not stop a node with a single state machine.
-            LOG.info("the initial state of the state machine {} is not kept: {}", address.name(), e.toString());
+            LOG.info(
+                    "the initial state of the state machine {} is not kept: {}. If this server later restores a"
+                            + " snapshot that lacks this state machine, only a restart can reset it",
+                    address.name(),
+                    e.toString());
             return null;
         }
     }

@@ -24,7 +24,10 @@ public final class NamedMachines extends AbstractList<StateMachine> implements R
         this.absent = absent;
     }
 
-    /** Lets later captures contain all parts, and returns the application version in which all are active. */
+    /**
+     * Makes later captures contain all state machines, not only the first. Returns the lowest application version in
+     * which all of them are active.
+     */
     public int captureAll() {
         share.run();
         return parts.stream().mapToInt(NamedMachine::since).max().orElse(0);
@@ -59,7 +62,10 @@ public final class NamedMachines extends AbstractList<StateMachine> implements R
         return named;
     }
 
-    /** Notes that nodes keep commands for unknown names out of the log. */
+    /**
+     * Records that nodes check the state machine's name in each command, and refuse an unknown name before the command
+     * reaches the log.
+     */
     void namesAreChecked() {
         absent.namesAreChecked();
     }

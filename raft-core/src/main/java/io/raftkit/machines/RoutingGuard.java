@@ -82,7 +82,7 @@ public final class RoutingGuard implements RiskSource {
     private boolean probe() {
         try {
             Bytes answer = machine.query(PROBE);
-            return IntStream.rangeClosed(0, answer.length() - ANSWER.length()) // a wrapper may add to it
+            return IntStream.rangeClosed(0, answer.length() - ANSWER.length()) // a wrapper may add bytes around ANSWER
                     .anyMatch(at -> answer.slice(at, ANSWER.length()).equals(ANSWER));
         } catch (RuntimeException | Error e) { // a failed query must not stop the node
             LOG.debug("the state machine has no names", e);

@@ -195,7 +195,7 @@ public final class Bytes implements Comparable<Bytes> {
         return hash;
     }
 
-    /** The length only: payloads must not appear in logs. */
+    /** Shows only the length, because payloads must not appear in log output. */
     @Override
     public String toString() {
         return length + " bytes";

@@ -14,7 +14,7 @@ public record ClockReading(long nanos, long wallClockMillis) {
     /** The result of {@link #nanosSince} if the elapsed time is unknown. */
     public static final long UNKNOWN = Long.MAX_VALUE;
 
-    /** Both readings of the wall clock are rounded down. */
+    /** The error of a difference between two wall-clock readings, each of which is rounded down to a millisecond. */
     private static final long PRECISION = TimeUnit.MILLISECONDS.toNanos(1);
 
     /** Clocks that run at slightly different speeds may differ by the elapsed time divided by this number. */

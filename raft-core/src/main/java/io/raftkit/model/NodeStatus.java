@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param lastIndex the last entry in the log
  * @param snapshotIndex the last entry that the latest snapshot covers; 0 if there is no snapshot
  * @param configuration the configuration in effect; without members before the cluster is bootstrapped
- * @param configurationIndex the entry that holds the configuration; 0 if there is none. A membership change must pass
- *     this index
+ * @param configurationIndex the entry that holds the configuration; 0 if there is none. A request to change the members
+ *     must give this index, to show which configuration it replaces
  */
 public record NodeStatus(
         NodeId id,

@@ -238,7 +238,9 @@ public record RaftConfig(
         boolean isDefault = snapshotGrowth == DEFAULTS.snapshotGrowth
                 && snapshotEntries == DEFAULTS.snapshotEntries
                 && snapshotLogBytes == DEFAULTS.snapshotLogBytes;
-        return isDefault ? builder : builder.snapshotGrowth(snapshotGrowth); // keep an explicit value, or 0
+        // Unless all three settings have their defaults, set snapshotGrowth explicitly. Later calls of snapshotEntries
+        // or snapshotLogBytes then do not change it.
+        return isDefault ? builder : builder.snapshotGrowth(snapshotGrowth);
     }
 
     /** A builder with the default values. */

@@ -55,8 +55,9 @@ public record RecoveredLog(
     }
 
     /**
-     * The index of the entry with which a recovery from a lost majority began a new cluster; 0 if there is none. No
-     * other configuration begins a term, except the first entry of a log: a leader begins its term with a no-op.
+     * The index of the entry with which a recovery from a lost majority began a new cluster; 0 if there is none. That
+     * entry is recognized as a configuration, after index 1, that is the first entry of its term. An ordinary term
+     * never begins with a configuration, because a leader first appends a no-op.
      */
     public long recoveryIndex() {
         return configurations.stream()

@@ -29,7 +29,10 @@ public record Risk(Kind kind, String description) {
         /** A voter is gone or has no replica, so the cluster tolerates one failure fewer. */
         VOTER_GONE,
 
-        /** A member holds a version back by {@code newestFeatures}, or is not upgraded yet. No alarm. */
+        /**
+         * A member keeps the cluster from activating a newer version, because of its setting {@code newestFeatures} or
+         * because it is not upgraded yet. Raises no alert: see {@link #isAlarm}.
+         */
         VERSION_HELD,
 
         /** A member has held a version back for an hour, and {@code newestFeatures} does not explain that. */
@@ -41,7 +44,7 @@ public record Risk(Kind kind, String description) {
         /** The state may be wrong, for example because committed commands could not be read and were skipped. */
         STATE_IN_DOUBT,
 
-        /** The node was set up in a way that is unsafe in production, but may be intended. No alarm. */
+        /** The node was set up in a way that is unsafe in production, but may be intended. Raises no alert. */
         SETUP,
 
         /** Any other condition, or a kind that only the later version of the reporting server knows. */

@@ -24,7 +24,10 @@ final class Lane implements GroupLoop {
 
     private static final Logger LOG = LoggerFactory.getLogger(Lane.class);
 
-    /** A turn ends after this many tasks, or with the first task that ends after this time. */
+    /**
+     * A lane gives its thread back to the pool after this many tasks, or after the first task that ends more than
+     * {@link #TURN_NANOS} into the turn.
+     */
     private static final int TURN_TASKS = 64;
 
     private static final long TURN_NANOS = 1_000_000;
@@ -99,7 +102,8 @@ final class Lane implements GroupLoop {
         if (!tasks.isEmpty()) {
             return true;
         }
-        isScheduled.set(false); // before the queue is checked again: see execute
+        // Clear the flag, then check the queue again: execute does not submit the lane while the flag is set.
+        isScheduled.set(false);
         if (!tasks.isEmpty()) {
             return isScheduled.compareAndSet(false, true);
         }

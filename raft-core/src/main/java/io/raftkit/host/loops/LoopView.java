@@ -72,7 +72,10 @@ final class LoopView implements GroupLoop {
         return shared.clocks();
     }
 
-    /** True in the tasks of other groups too: this group's tasks cannot run before they end. */
+    /**
+     * Also returns true within another group's task on the shared loop, because this group's tasks cannot run until
+     * that task ends.
+     */
     @Override
     public boolean isCurrentThread() {
         return shared.isCurrentThread();

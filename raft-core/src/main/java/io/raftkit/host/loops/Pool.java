@@ -116,7 +116,8 @@ final class Pool {
         if (worker != null) {
             worker.isParked = false;
         } else if (!startThread()) {
-            allowed = --active; // until the next tick
+            // No thread could be started. Do not try again until the watchdog's next tick resets the limit.
+            allowed = --active;
             searching.decrementAndGet();
         }
         return worker;
@@ -154,7 +155,8 @@ final class Pool {
                 blocked.add(lane);
             }
         }
-        // Allow a second thread per newly blocked task, so that the pool grows quickly while tasks keep blocking.
+        // Each blocked task allows one extra thread. A newly blocked task allows two, so that the pool grows quickly
+        // while tasks keep blocking.
         int more = Math.max(0, blocked.size() - blockedBefore);
         blockedBefore = blocked.size();
         synchronized (this) {

@@ -53,7 +53,7 @@ public final class SharedLoops implements AutoCloseable {
     /** The application-supplied loops that all groups share, by purpose. */
     private final Map<String, EventLoop> shared = new ConcurrentHashMap<>();
 
-    /** Runs on the given loops, or if there are none, on threads. */
+    /** Creates loops that run on {@code given} or, if that is null, on the host's own thread pools. */
     public SharedLoops(NodeId host, HostLimits limits, @Nullable EventLoops given) {
         this.host = host;
         this.isGiven = given != null;

@@ -166,7 +166,10 @@ final class Drain {
             try {
                 listener.accept(progress);
             } catch (RuntimeException e) {
-                LOG.warn("the listener for the drain of {} has failed", context.settings(), e);
+                LOG.warn(
+                        "the progress listener for the drain of {} has failed; the drain continues",
+                        context.settings(),
+                        e);
             } finally {
                 context.loop().execute(() -> {
                     isReporting = false;

@@ -121,8 +121,8 @@ final class IncomingMoves {
     }
 
     /**
-     * Whether the move's order may still arrive. Without the order, this host would not delete the replica if the move
-     * failed. The wait is limited, because a host of 0.3.0 sends no order.
+     * Whether the move's {@link PlacementMessage.Order} may still arrive. Without the order, this host would not delete
+     * the replica if the move failed. The wait is limited, because a host of 0.3.0 sends no order.
      */
     private boolean awaitsOrder(Key key) {
         Ticket ticket = tickets.get(key);

@@ -24,10 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The requesting host's side of one replica move. Resends the move's order to all members, so that it reaches the
- * {@link MoveCoordinator} of whichever member leads. Once the leader agrees, asks the target to create a replica: see
- * {@link IncomingMoves}. The requesting host needs neither an up-to-date log nor free disk space. Once the target is a
- * member, the move continues even if the requesting host stops.
+ * The requesting host's side of one replica move. Resends the move's {@link PlacementMessage.Order} to all members, so
+ * that it reaches the {@link MoveCoordinator} of whichever member leads. Once the leader agrees, asks the target to
+ * create a replica: see {@link IncomingMoves}. The requesting host needs neither an up-to-date log nor free disk space.
+ * Once the target is a member, the move continues even if the requesting host stops.
  */
 final class Move {
     static final int MAX_SILENT_TIMEOUTS = 10;

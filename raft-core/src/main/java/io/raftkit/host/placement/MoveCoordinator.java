@@ -222,7 +222,8 @@ final class MoveCoordinator {
             return members.isVoter(target);
         }
         if (order.isRepair()) {
-            boolean needsNoVote = !source.isVoter() || freePlaces(members) == 0; // a spare has taken its place
+            // The repaired replica needs no vote if it had none, or if a spare has become a voter in its place.
+            boolean needsNoVote = !source.isVoter() || freePlaces(members) == 0;
             return isAdded(members) && (present.isVoter() || (needsNoVote && hasCaughtUp()));
         }
         return !members.concerns(source.id())

@@ -21,7 +21,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Tracks the moves that this host has requested (at most one per group), and the coordinators for received orders. */
+/**
+ * Tracks the moves that this host has requested (at most one per group), and a {@link MoveCoordinator} for each move
+ * request ({@link Order}) that it has received.
+ */
 final class Moves {
     /** Beyond this many coordinators, new orders are dropped; their senders repeat them. */
     private static final int MAX_COORDINATORS = 100_000;

@@ -48,7 +48,7 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
     private final IncomingMoves incomingMoves;
     private final LeaderBalance balance;
 
-    /** The futures of the application that are not complete. */
+    /** The futures that were returned to the application and are not complete yet. {@link #close} fails them. */
     private final Map<Long, CompletableFuture<Void>> pending = new ConcurrentHashMap<>();
 
     private final AtomicLong lastCall = new AtomicLong();
@@ -128,7 +128,10 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
         }
     }
 
-    /** Why this host does not take a replica. For the sign of the move's number, see {@link PlacementMessage.Order}. */
+    /**
+     * The reason why this host refuses a replica; empty if it accepts it. A negative move number means that the host
+     * must accept the replica even if it is drained: see {@link PlacementMessage.Order}.
+     */
     private Optional<String> objection(HostMessage.MoveRequest request) {
         if (!drained.isDone()) {
             return Optional.of("it is being drained");

@@ -51,7 +51,7 @@ final class PlacementFiles {
         this.root = root;
     }
 
-    /** Reads the files while the host starts, and returns the orders. */
+    /** Reads the files while the host starts, and returns the stored orders of unfinished moves. */
     List<Order> read() {
         List<Order> orders = new ArrayList<>();
         isDrained = root != null && Files.exists(root.resolve(DRAINED));
@@ -79,14 +79,19 @@ final class PlacementFiles {
                 }
             }
         } catch (IOException | UncheckedIOException e) {
-            LOG.warn("{} cannot read its unfinished work in {}: {}", context.settings(), directory, e.toString());
+            LOG.warn(
+                    "{} cannot read its unfinished work in {}: {}. It starts without the records of unfinished moves or"
+                            + " recoveries that it could not read",
+                    context.settings(),
+                    directory,
+                    e.toString());
         }
     }
 
     private static Step.MarkGrowing decode(Bytes content) {
         List<String> lines = content.toUtf8().lines().toList();
         if (lines.size() < 3) {
-            throw new IllegalArgumentException("it is too short");
+            throw new IllegalArgumentException("it has fewer than three lines");
         }
         return new Step.MarkGrowing(
                 GroupId.of(lines.get(0)), new ClusterId(UUID.fromString(lines.get(1))), Integer.parseInt(lines.get(2)));

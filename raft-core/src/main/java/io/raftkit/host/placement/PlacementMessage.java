@@ -19,7 +19,8 @@ sealed interface PlacementMessage {
      *
      * @param number the id of the move; negative if the target must accept the replica even when drained
      * @param source the member to replace; null to add the target as an extra voter
-     * @param target an observer, whose incarnation is unknown until it has a replica
+     * @param target the new member, described as an observer. Its incarnation is unknown until its host has created a
+     *     replica
      * @param members the hosts that the target asks for the outcome
      * @param isProvisional whether the target exists only for this move, and leaves if that fails
      * @param isAwaited whether the sender has begun the move and waits for it; only then is the target added
@@ -55,7 +56,7 @@ sealed interface PlacementMessage {
             return isFrom(target.id());
         }
 
-        /** The text of a failure. */
+        /** The error message for this move, if it has failed for {@code reason}. */
         String failure(String reason) {
             String what = source == null ? " was not added to " : " has not moved from " + source.id() + " to ";
             return "group " + group + what + target.endpoint() + ": " + reason;

@@ -113,7 +113,8 @@ final class ProvisionalReplicas {
     }
 
     private void keep(Order order) {
-        var unused = placementFiles.keep(order); // on failure, the earlier file is sufficient
+        // The result is ignored: if this write fails, the order that was stored earlier is sufficient.
+        var unused = placementFiles.keep(order);
         watch(order);
     }
 
@@ -142,7 +143,10 @@ final class ProvisionalReplicas {
         final Runnable forgetMembers;
         boolean hasFailed;
 
-        /** The order of the last other move that has asked for the replica. */
+        /**
+         * The order of the latest other move that has asked for this replica. It takes the replica over if the current
+         * move fails.
+         */
         @Nullable
         Order successor;
 

@@ -32,7 +32,7 @@ final class DiskWatch {
         this.maxRounds = config.electionTimeout().multipliedBy(MAX_TIMEOUTS).dividedBy(config.heartbeatInterval());
     }
 
-    /** Changes the number of groups that wait for a write. From any thread. */
+    /** Changes the number of groups that wait for a write. May be called from any thread. */
     void waiting(int change) {
         waiting.addAndGet(change);
     }
@@ -60,7 +60,7 @@ final class DiskWatch {
                     self,
                     MAX_TIMEOUTS);
         } else if (wasHung && !isHung) {
-            LOG.info("host {} no longer waits for its log", self);
+            LOG.info("host {} no longer waits for its log: the disk has stopped hanging", self);
         }
         return isHung && !wasHung;
     }

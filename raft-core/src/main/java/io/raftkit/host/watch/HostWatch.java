@@ -196,7 +196,7 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
      * after a pause of this process.
      */
     private void check(NodeId host, Peer peer, long due) {
-        if (peer.wasDisconnected) { // the transport has told the groups
+        if (peer.wasDisconnected) { // the transport has already reported the disconnect to the groups
             peer.wasDisconnected = false;
             peer.isAway = true;
         }

@@ -71,7 +71,8 @@ final class TimeoutScaler {
     /**
      * Adapts the factors, once in each round of beats.
      *
-     * @param delay the longest round trip to another host, or the wait of this round if that is longer
+     * @param delay the longest round trip to another host or, if that is longer, the time by which this round of
+     *     heartbeats started late; in nanoseconds
      * @param ofOthers the largest heartbeat factor of the other hosts
      */
     void update(long now, long delay, int ofOthers, int groups) {

@@ -273,7 +273,10 @@ final class GroupTransport implements Transport, RiskSource {
         deliver(node -> node.failed(cause));
     }
 
-    /** Returns the node's unprocessed bytes. At 0, the group leaves the host's sum until its next message arrives. */
+    /**
+     * Returns the size of the messages that the node has not processed yet. If it is 0, the host skips this group when
+     * it adds up those sizes, until the group's next message arrives.
+     */
     long recount() {
         Receiver node = receiver;
         isCounted = false;
@@ -324,7 +327,7 @@ final class GroupTransport implements Transport, RiskSource {
         try {
             node.failed(cause);
         } catch (RuntimeException e) {
-            LOG.error("Group {} could not stop after {}", group, cause.toString(), e);
+            LOG.error("Group {} could not stop its node after the failure {}", group, cause.toString(), e);
         }
     }
 

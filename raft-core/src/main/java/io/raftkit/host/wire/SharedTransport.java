@@ -44,7 +44,10 @@ public final class SharedTransport implements AutoCloseable, RiskSource {
     private final Map<GroupId, GroupTransport> views = new ConcurrentHashMap<>();
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
-    /** The views that may have unprocessed messages, so that their sum does not visit idle ones. Guarded by itself. */
+    /**
+     * The views that may have unprocessed messages. Only these are visited to add up the unprocessed bytes, so idle
+     * groups cost nothing. Guarded by itself.
+     */
     private final Set<GroupTransport> receiving = new LinkedHashSet<>();
 
     private volatile Transport.@Nullable Local local;
@@ -151,7 +154,10 @@ public final class SharedTransport implements AutoCloseable, RiskSource {
         return transport;
     }
 
-    /** The redial time that remains since the transport started. Peers connect once per host, not once per group. */
+    /**
+     * The part of {@link Transport#redialTime} that has not elapsed yet. It counts from the start of this transport and
+     * not from that of a group, because peers connect once per host.
+     */
     Optional<Duration> redialTime() {
         return transport
                 .redialTime()
