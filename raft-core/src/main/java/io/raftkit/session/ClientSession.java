@@ -35,12 +35,12 @@ public final class ClientSession {
     private static final Duration SHORTEST_DELAY = Duration.ofMillis(10);
     private static final Duration LONGEST_DELAY = Duration.ofMillis(500);
 
-    /** An attempt to send a command, numbered in their order. */
+    /** One attempt to send a command. Attempts are numbered in the order in which they are sent. */
     private record Attempt(long number, Command command, SessionRequest request, ClockReading sentAt) {}
 
     /** The future of a command. */
     private final class Answer extends RequestFuture<Bytes> {
-        /** Guarded by the session; null if it has refused the command. */
+        /** Guarded by the session. Null if the session did not accept the command. */
         private @Nullable Command command;
 
         Answer() {
@@ -106,7 +106,7 @@ public final class ClientSession {
     private boolean isResendScheduled;
     private Duration delay = SHORTEST_DELAY;
 
-    /** The failure of commands that are proposed after the end; null while the session is open. */
+    /** Creates the exception for commands that are proposed after the session has ended; null while it is open. */
     private @Nullable Supplier<RaftException> end;
 
     ClientSession(SessionLink link, Duration timeout, @Nullable MachinePrefix machine, long id, ClockReading openedAt) {
@@ -137,8 +137,8 @@ public final class ClientSession {
     }
 
     /**
-     * The error for a command after the session's end. Only its message distinguishes it from that of a pending
-     * command.
+     * Creates the exception for a command that is proposed after the session has ended. A command that was pending at
+     * the end fails with the same type of exception, but another message.
      */
     private static RaftException notSent(String reason) {
         return new SessionExpiredException(reason + "; this attempt was not sent");
@@ -226,7 +226,10 @@ public final class ClientSession {
         return withoutAddress(sendUnless(refusal, answer));
     }
 
-    /** Checks a prepared command and assigns its ticket. The command gets no sequence number yet. */
+    /**
+     * Checks a command that is being prepared, and returns its ticket: the number that identifies a prepared command in
+     * its session. The command gets its sequence number only when it is proposed.
+     */
     public long ticketFor(Bytes command) {
         link.check(addressed(command));
         synchronized (this) {
@@ -331,7 +334,9 @@ public final class ClientSession {
             }
             case EXPIRED -> expired();
             case ANSWERED -> {
-                if (decided(sent, index)) { // a prepared command that was applied long ago; otherwise a late copy
+                // The cluster has discarded the result. If this is the first answer, the command is a prepared one that
+                // was applied long ago. Otherwise the answer is a late duplicate, and is ignored.
+                if (decided(sent, index)) {
                     command.answer.completeExceptionally(response.noLongerKept());
                 }
             }
@@ -345,7 +350,7 @@ public final class ClientSession {
                 : command.refusal;
     }
 
-    /** Returns whether this is the first answer. */
+    /** Records that the command's outcome is known. Returns false if an earlier answer has already decided it. */
     private synchronized boolean decided(Attempt sent, long index) {
         boolean isFirst = !sent.command.isDecided;
         window.decided(sent.command);
@@ -374,7 +379,10 @@ public final class ClientSession {
         }
     }
 
-    /** The log has the request, but it was not applied, for instance because one before it is missing. */
+    /**
+     * Schedules a resend of a request that reached the log but was not applied, for instance because an earlier command
+     * is missing.
+     */
     private synchronized void refused(Attempt sent) {
         window.arrivedBefore(sent.number);
         sendAgain(sent, null);

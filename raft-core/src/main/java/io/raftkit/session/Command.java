@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class Command {
     final long sequence;
 
-    /** The number of a prepared command; 0 for others. */
+    /** The number that identifies a prepared command in its session; 0 if the command was not prepared. */
     final long ticket;
 
     final CompletableFuture<Bytes> answer;
@@ -23,10 +23,13 @@ final class Command {
     /** Empty once the command is withdrawn. */
     Bytes bytes;
 
-    /** The bytes of all commands before it in its session. */
+    /** The total size in bytes of all earlier commands of the session. */
     long offset;
 
-    /** The command before it, if that was undecided when this one was proposed; null once it is answered. */
+    /**
+     * The preceding command, if it was still pending when this one was proposed. Set to null when this command becomes
+     * the oldest pending one.
+     */
     @Nullable
     Command previous;
 
@@ -38,7 +41,7 @@ final class Command {
     /** Whether an attempt may have had an effect although it failed. */
     boolean isUncertain;
 
-    /** Whether its caller no longer waits, and has no handle. */
+    /** Whether the caller has stopped waiting and has no handle, so that the command may be withdrawn. */
     boolean isGivenUp;
 
     /** The last failure of an attempt that certainly had no effect. */
@@ -54,7 +57,7 @@ final class Command {
         this.bytes = bytes;
         this.previous = previous;
         this.answer = answer;
-        this.isUncertain = ticket != 0; // its handle lets other processes send it
+        this.isUncertain = ticket != 0; // other processes can send a prepared command with its handle
     }
 
     boolean isInFlight() {

@@ -14,12 +14,13 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands of a session from the first undecided one on, and which of them must be sent. Attempts to send a command
- * are numbered in their order, so the answer to a later request shows which attempts are lost.
+ * The pending commands of a session, and which of them must be sent. A command is <i>decided</i> once the client knows
+ * its outcome; the window begins at the oldest undecided command. Attempts to send a command are numbered in the order
+ * of sending, so the answer to a later request shows which attempts are lost.
  *
- * <p>An attempt that has timed out may still be queued on a slow link, and its answer is lost. Sending all such
- * commands again would keep the queue so long that none is answered in time. So only the first are sent then, and more
- * as prompt answers arrive.
+ * <p>An attempt that has timed out may still be queued on a slow link, and its answer is lost. Resending all such
+ * commands would keep that queue so long that none is answered in time. So after a timeout only the oldest commands are
+ * resent, and the send window grows again as answers arrive promptly.
  *
  * <p>Not thread-safe: the lock of its {@link ClientSession} guards it.
  */
@@ -44,7 +45,10 @@ final class CommandWindow {
     /** The send window in commands. It shrinks when an overloaded leader refuses a command. */
     private long reachCommands = MAX_PENDING;
 
-    /** Only commands before this one are sent until {@link #queueAgain}: later ones would arrive behind a gap. */
+    /**
+     * Commands from this sequence number on are held back, because they would arrive after a missing command and not be
+     * applied. Recomputed by {@link #queueAgain}.
+     */
     private long gapAt = UNLIMITED;
 
     private long addedBytes;
@@ -53,7 +57,7 @@ final class CommandWindow {
     private long lastAttempt;
     private boolean isSending;
 
-    /** Attempts before this one have arrived or are lost, because requests arrive in their order. */
+    /** Attempts with a lower number have arrived or are lost: a later request was answered, and none is reordered. */
     private long arrived;
 
     int size() {
@@ -202,7 +206,10 @@ final class CommandWindow {
         }
     }
 
-    /** The first attempt that a request which is sent now may overtake. */
+    /**
+     * The number of the first attempt that may reach the leader later than a request that is sent now. While another
+     * thread is sending, that includes the attempt which it has just started.
+     */
     long nextAttempt() {
         return isSending ? lastAttempt : lastAttempt + 1;
     }
@@ -232,7 +239,7 @@ final class CommandWindow {
         for (Command command : pending) {
             if (command.isInFlight() && command.attempt < arrived) {
                 command.attempt = 0;
-                command.isUncertain = true; // its answer may be late
+                command.isUncertain = true; // the attempt may have been applied, with its answer still to come
             }
             if (!command.isInFlight() && !command.isDecided) {
                 unsent.addLast(command);
@@ -241,7 +248,10 @@ final class CommandWindow {
         gapAt = reachCommands < MAX_PENDING ? firstOutOfOrder() : UNLIMITED;
     }
 
-    /** The first command in flight that has overtaken an earlier one, and so will have to be sent again. */
+    /**
+     * The sequence number of the first command in flight that was sent ahead of an earlier undecided command, and so
+     * will have to be sent again; {@code UNLIMITED} if there is none.
+     */
     private long firstOutOfOrder() {
         long latest = 0;
         for (Command command : pending) {

@@ -64,7 +64,8 @@ final class Deadlines {
     }
 
     private synchronized List<Deadline> takeDue(long timer) {
-        isTimerSet &= timer != timerAt; // an earlier one may have replaced it
+        // Clear the flag only if the current timer has fired, not one that was replaced for an earlier deadline.
+        isTimerSet &= timer != timerAt;
         long now = link.nanoTime();
         List<Deadline> due = new ArrayList<>();
         while (!waiting.isEmpty() && waiting.first().at - now <= 0) {

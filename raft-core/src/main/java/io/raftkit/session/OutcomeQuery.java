@@ -24,15 +24,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks for the outcome of a command by sending the requests of its {@link Handle}, in rounds. A round that stays
- * unanswered is followed by short keep-alive requests, and is repeated once one of them is answered: it is lost then,
- * or the link has moved to another server. So a slow link does not carry the commands twice.
+ * Asks for the outcome of a command by sending the requests of its {@link Handle}. Sending them once is a <i>round</i>.
+ * While a round is unanswered, the query sends only short keep-alive requests (probes). If a probe is answered first,
+ * the round was lost or the link has moved to another server, and only then is the round repeated. So a slow link does
+ * not carry the commands twice.
  */
 public final class OutcomeQuery {
     private static final Duration DELAY = Duration.ofMillis(100);
     private static final Duration PROBE_INTERVAL = Duration.ofMillis(500);
 
-    /** The most keep-alive requests without an answer. */
+    /** The maximum number of unanswered keep-alive requests. */
     private static final int MAX_PROBES = 32;
 
     private final SessionLink link;
@@ -48,8 +49,9 @@ public final class OutcomeQuery {
     private final AtomicLong sentCount = new AtomicLong();
 
     /**
-     * The number of requests that are decided, also by the end of their session. They are not sent again: if the
-     * servers accept only some of the requests, these could otherwise crowd out the rest forever.
+     * How many of the handle's requests, from the first on, have a final answer, which may be that the session has
+     * expired. They are not sent again: if the servers accept only some of the requests in each round, these could
+     * otherwise crowd out the rest forever.
      */
     private final AtomicInteger decided = new AtomicInteger();
 
@@ -61,7 +63,7 @@ public final class OutcomeQuery {
 
     private volatile String refusal = "it was refused or withdrawn";
 
-    /** Why the latest round has failed, for the message if no later one is answered. */
+    /** Why the latest round failed. Becomes part of the exception's message if the query ends without an outcome. */
     private volatile String lastFailure = "";
 
     /**
@@ -154,7 +156,7 @@ public final class OutcomeQuery {
         }
     }
 
-    /** Starts the next round, unless it has begun since this call was scheduled. */
+    /** Starts the round after {@code lastRound}, unless another call has already started it. */
     private void sendAfter(int lastRound) {
         if (answer.isDone() || !round.compareAndSet(lastRound, lastRound + 1)) {
             return;
@@ -218,12 +220,13 @@ public final class OutcomeQuery {
             answer.completeExceptionally(failure);
         } else if (failure instanceof InvalidRequestException && link.isReadOnly()) {
             answer.completeExceptionally(new OutcomeUnknownException(
-                    "asking may apply the command, and this client may only read: ask with a token to write"));
+                    "asking for the outcome may apply the command, but this client may only read:"
+                            + " ask with a token that permits writes"));
         } else if (!reached.equals(handle.cluster()) && !reached.equals(ClusterId.NONE)) {
             link.executeApart(() -> answer.completeExceptionally(new OutcomeUnknownException(
-                    "the command was sent to the cluster " + handle.cluster() + ", and this is " + reached
-                            + ": ask there. If that cluster has ended in a recovery, it cannot be found out whether"
-                            + " the command was applied")));
+                    "the command was sent to the cluster " + handle.cluster() + ", but this is cluster " + reached
+                            + ": ask the original cluster. If a recovery has replaced that cluster, there is no way"
+                            + " to find out whether the command was applied")));
         } else {
             lastFailure = failure == null ? "" : " (" + failure.getMessage() + ")";
             askAgain(ofRound);

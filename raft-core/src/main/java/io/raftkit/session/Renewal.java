@@ -55,7 +55,7 @@ final class Renewal {
         renewAfter(timeout.dividedBy(2 * RENEWALS));
     }
 
-    /** Renews the session after {@code silence} without an answer. */
+    /** Sends a keep-alive request if the last renewal is at least {@code silence} ago. */
     private void renewAfter(Duration silence) {
         ClockReading now = link.clocks();
         long answered;
@@ -96,7 +96,10 @@ final class Renewal {
         }
     }
 
-    /** The leader has answered a request that was sent at this time, so it counts the timeout from then or later. */
+    /**
+     * Records that the leader has answered a request that was sent at {@code sentAt}. The leader's timeout for the
+     * session therefore began no earlier than that.
+     */
     void renewed(ClockReading sentAt) {
         synchronized (session) {
             if (sentAt.nanos() > renewed.nanos()) {

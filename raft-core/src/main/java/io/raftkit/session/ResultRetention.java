@@ -55,7 +55,10 @@ final class ResultRetention {
         }
     }
 
-    /** A refusal settles a request too: losing a result is better than holding up the session. */
+    /**
+     * Handles the response to a request to keep results. A request that was refused as invalid also counts as settled
+     * and is not repeated, because losing a result is better than blocking the session.
+     */
     private void answered(KeepAlive request, boolean isSettled, boolean isLast) {
         synchronized (session) {
             if (isSettled) {

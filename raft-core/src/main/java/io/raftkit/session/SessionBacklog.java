@@ -4,7 +4,7 @@ import io.raftkit.spi.SessionLink;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a session that the leader has throttled accepts more commands than it may send.
+ * Decides whether a session accepts further commands while its send window is full because the leader is overloaded.
  *
  * <p>A bulk load that bounds its pending commands should see no refusals, but an unbounded producer must not queue
  * minutes of work. So commands are accepted while the pending ones take at most 1.5 times {@code requestTimeout} at the
@@ -14,13 +14,16 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe: the lock of its {@link ClientSession} guards it.
  */
 final class SessionBacklog {
-    /** A round begins with an answer, and ends when the commands that were pending then are decided. */
+    /**
+     * A period over which the rate of answers is measured. It begins with an answer, and ends when the commands that
+     * were pending then are decided.
+     */
     private record Round(long begunAt, long firstSequence, int commands) {}
 
     private final CommandWindow window;
     private final SessionLink link;
 
-    // The rate is measured over both rounds. They are null from an empty window until the next answer.
+    // The rate is measured over both rounds. Both become null when the window empties, until the next answer.
     private @Nullable Round previous;
     private @Nullable Round current;
 

@@ -20,7 +20,7 @@ public final class SessionOpenLimiter {
     /** The maximum queue length, about 10 MiB of heap. A time limit alone would let a flood fill the heap. */
     private static final int MAX_WAITING = 20_000;
 
-    /** A link whose openings are limited. */
+    /** A link that uses a limiter when it opens sessions. */
     public interface Owner {
         SessionOpenLimiter openings();
     }
@@ -39,7 +39,10 @@ public final class SessionOpenLimiter {
         this.link = link;
     }
 
-    /** Runs {@code begin} now or later, or fails {@code opened}. */
+    /**
+     * Runs {@code begin}, which opens a session, as soon as the limit allows it. If the queue is too long or too slow,
+     * fails {@code opened} instead.
+     */
     void add(CompletableFuture<?> opened, Runnable begin) {
         admit(new Waiting(opened, begin, link.nanoTime())).run();
     }

@@ -22,8 +22,8 @@ public final class SessionOpening<S> {
     private static final Duration DELAY = Duration.ofMillis(500);
 
     /**
-     * A request that is unanswered for this long was probably lost. If the retry opens a second session, that is
-     * closed.
+     * A request that is unanswered for this long was probably lost, and is repeated. If both requests open a session,
+     * the second session is closed.
      */
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
 
@@ -36,11 +36,11 @@ public final class SessionOpening<S> {
     private final AtomicInteger attempts = new AtomicInteger();
 
     /**
-     * Creates an opening that starts with {@link #begin}.
+     * Prepares to open a session. Nothing is sent until {@link #begin} is called.
      *
      * @param machine the state machine that gets the commands; null if they have no state machine prefix
-     * @param facade wraps the session. The caller then holds the opening's own future, so the session is closed if the
-     *     caller has cancelled it.
+     * @param facade converts the session to the type that the application sees. A conversion with {@code thenApply}
+     *     would hide the caller's cancellation from this class, which must then close the session
      * @throws IllegalArgumentException if the timeout is out of range
      */
     public SessionOpening(
@@ -69,7 +69,7 @@ public final class SessionOpening<S> {
         return opened;
     }
 
-    /** Starts the next attempt, unless it has begun since this call was scheduled. */
+    /** Starts the attempt after {@code last}, unless another call has already started it. */
     private void attemptAfter(int last) {
         if (opened.isDone() || !attempts.compareAndSet(last, last + 1)) {
             return;
@@ -85,7 +85,8 @@ public final class SessionOpening<S> {
                             session.close(); // the caller no longer waits for it
                         }
                     } else if (failure == null) {
-                        opened.completeExceptionally(new OverloadedException("the cluster has too many sessions"));
+                        opened.completeExceptionally(new OverloadedException(
+                                "the cluster has too many sessions: close unused ones, or wait until they expire"));
                     } else if (link.nanoTime() < deadline && !link.isReadOnly() && !link.isGroupUnknown()) {
                         link.scheduleRetry(DELAY, () -> attemptAfter(last + 1));
                     } else {

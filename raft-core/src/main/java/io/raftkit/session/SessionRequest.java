@@ -10,10 +10,11 @@ import java.util.function.Consumer;
 
 /**
  * A client's request, or the leader's request to expire sessions: the payload of an entry of the type {@code SESSION}.
- * Big-endian, and begins with a byte for the kind.
+ * The encoding is big-endian, and begins with a byte for the kind.
  *
- * <p>Tickets and kept results count from {@code Levels.REVISED_RULES} on (ADR 0033). In {@link Skip} and {@link
- * KeepAlive}, they are at the end, where earlier releases ignore them.
+ * <p>Two features take effect only from {@code Levels.REVISED_RULES} on (ADR 0033): the tickets of prepared commands
+ * (see {@link Apply}), and keeping results for handles (see {@link KeepAlive}). {@link Skip} and {@link KeepAlive}
+ * encode the fields for them last, where earlier releases ignore them.
  */
 public sealed interface SessionRequest {
     /**
@@ -76,9 +77,10 @@ public sealed interface SessionRequest {
     record Silent(long session, long since) {}
 
     /**
-     * Ends sessions, except those that have sent something since.
+     * Ends the listed sessions, except those that have sent a request after their {@link Silent#since} entry.
      *
-     * @param term the term of the leader that has measured their silence; in an entry of another term, this ends none
+     * @param term the term of the leader that found the sessions idle. If the request is appended in another term, it
+     *     ends no session
      */
     record Expire(long term, List<Silent> sessions) implements SessionRequest {
         /** The number of sessions that fit into a request of this length. */
@@ -220,11 +222,14 @@ public sealed interface SessionRequest {
                 default -> throw new IllegalArgumentException("unknown kind of session request: " + kind);
             };
         } catch (BufferUnderflowException e) {
-            throw new IllegalArgumentException("the request of a session is incomplete", e);
+            throw new IllegalArgumentException("the encoded session request is truncated", e);
         }
     }
 
-    /** Reads a positive ticket. With ticket 0, the request would bypass the check that protects earlier releases. */
+    /**
+     * Reads the ticket of a prepared command, which must be positive. With ticket 0, the request would pass for an
+     * unprepared command, and could reach the log while members still run releases that cannot decode it.
+     */
     private static long ticket(ByteBuffer source) {
         long ticket = source.getLong();
         if (ticket <= 0) {

@@ -43,15 +43,18 @@ public record SessionResponse(Status status, Bytes result) {
                     return status;
                 }
             }
-            throw new IllegalArgumentException("not a response of a session: " + encoded);
+            throw new IllegalArgumentException("the bytes are not a valid session response: " + encoded);
         }
     }
 
-    /** The command was certainly applied. Without this mark, {@code ANSWERED} may also mean that it was skipped. */
+    /**
+     * The status {@code ANSWERED} with a marker byte, which says that the command was certainly applied. Without the
+     * marker, the command may also have been skipped.
+     */
     public static final SessionResponse APPLIED_BEFORE =
             new SessionResponse(Status.ANSWERED, Bytes.wrap(new byte[] {1}));
 
-    /** The response to most commands, which every server keeps for a while. */
+    /** The encoded response to a command with an empty result. Shared, because servers retain many of these. */
     private static final Bytes DONE_WITHOUT_RESULT = Bytes.wrap(new byte[] {Status.DONE.code});
 
     /** A response without a result. */
@@ -64,7 +67,7 @@ public record SessionResponse(Status status, Bytes result) {
         return equals(APPLIED_BEFORE)
                 ? new ResultLostException("the command was applied, but its result is no longer kept")
                 : new OutcomeUnknownException("the cluster cannot tell whether the command was applied: it is too old,"
-                        + " or was sent below feature level 2. Query the state to find out");
+                        + " or was sent while the cluster was below feature level 2. Query the state to find out");
     }
 
     boolean isDone() {

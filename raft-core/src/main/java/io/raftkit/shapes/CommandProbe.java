@@ -33,7 +33,10 @@ public final class CommandProbe {
         }
     }
 
-    /** If this thread is probing, records the arrival and returns true. The layer then skips its real check. */
+    /**
+     * If this thread is running {@link #arrivals}, records that the command has reached the layer, and returns true.
+     * The layer then skips its real check.
+     */
     public static boolean intercepts(SchemaProvider layer, Bytes command) {
         List<Arrival> arrivals = CURRENT.get();
         return arrivals != null && arrivals.add(new Arrival(layer, command));

@@ -50,7 +50,7 @@ public interface BlockingLog extends AutoCloseable {
     /** Removes the entries after {@code index}, of which there is at least one. */
     void truncateAfter(long index) throws IOException;
 
-    /** Appends entries, at least one; the first follows the last entry of the log. */
+    /** Appends one or more entries. The first of them follows the last entry of the log. */
     void append(List<LogEntry> entries) throws IOException;
 
     /** Removes all entries and restarts the log after {@code lastIncluded}; term and vote stay. */

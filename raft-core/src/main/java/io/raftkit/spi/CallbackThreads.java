@@ -10,9 +10,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs tasks that call the application, such as failing a future at its deadline, so that one which blocks does not
- * hold up the others. One thread begins the tasks in their order. If none has begun for 10 ms, a further thread takes
- * over, up to 1,000. There are no threads while there are no tasks.
+ * Runs tasks that call the application, such as failing a future at its deadline, so that a task that blocks does not
+ * delay the others. One thread starts the tasks in order. If tasks are waiting and none has started for 10 ms, another
+ * thread is added, up to 1,000 threads. There are no threads while there are no tasks.
  */
 public final class CallbackThreads implements Executor {
     private static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);

@@ -35,7 +35,10 @@ public final class DirectoryLock implements Closeable {
     /** Prefix of one system property per held lock. Only system properties are shared by all class loaders. */
     private static final String HELD = "io.raftkit.locked:";
 
-    /** Channels of files that other code in this process has locked. Static: closing them would release that lock. */
+    /**
+     * Channels of files that other code in this process has locked. They stay reachable forever, because closing one,
+     * even by garbage collection, would release that code's lock.
+     */
     private static final Queue<FileChannel> NEVER_CLOSED = new ConcurrentLinkedQueue<>();
 
     private final Path file;
@@ -120,14 +123,15 @@ public final class DirectoryLock implements Closeable {
             owner.release();
             FileLock again = lockOwner(channel);
             if (again == null) {
-                channel.close(); // no later call must succeed
+                channel.close(); // makes all later calls fail
                 throw new StorageException(directoryOf(file) + " was locked by another process while this one used it:"
                         + " stop one of them. This process has stopped writing");
             }
             owner = again;
             door.release();
             FileLock closedDoor = lockDoor(channel);
-            door = closedDoor == null ? door : closedDoor; // a competing process may hold it briefly
+            // If a competing process holds the door lock for a moment, the next call tries to take it again.
+            door = closedDoor == null ? door : closedDoor;
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();
@@ -146,7 +150,7 @@ public final class DirectoryLock implements Closeable {
     @Override
     public synchronized void close() throws IOException {
         if (closed) {
-            return; // another store may have locked the directory
+            return; // a second close must not clear the property: another store may hold the lock by now
         }
         closed = true;
         try {

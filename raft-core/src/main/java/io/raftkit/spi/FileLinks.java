@@ -11,9 +11,9 @@ import java.util.zip.CRC32C;
  * For snapshot stores that keep the files of {@link StateFiles} as hard links. This is optional: the state is the same
  * sequence of bytes with and without links.
  *
- * <p>In those bytes, files that may be linked follow an <em>index</em>, which lists them. An index has {@link
- * #INDEX_BYTES}, and normally begins at a multiple of that. So a store that receives a snapshot can write those files
- * separately.
+ * <p>In those bytes, files that may be linked follow an <em>index</em>, which lists them. An index is {@link
+ * #INDEX_BYTES} long, and normally begins at a multiple of that length. So a store that receives a snapshot can
+ * recognize the index, and write the listed files separately.
  *
  * <pre>
  *   magic (long)  count (int)  for each file: length (long), CRC32C (int)  zeros  CRC32C of all before (int)

@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
 public final class NoSpaceException extends IOException {
     private static final long serialVersionUID = 1;
 
-    /** The message names the file or the space that is missing. */
+    /** Creates an exception. The message should name the file, or say how much space is missing. */
     public NoSpaceException(String message) {
         this(message, null);
     }
 
-    /** With the error of the file system. */
+    /** Creates an exception whose cause is the error of the file system. */
     public NoSpaceException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

@@ -49,8 +49,8 @@ public interface NodeListener {
     default void identityLost() {}
 
     /**
-     * The members of a new cluster were given different lists of members, so that it cannot begin. Called again when
-     * the differences change.
+     * The members of a new cluster were started with different member lists, so the cluster cannot bootstrap. Called
+     * again when the differences change.
      *
      * @param differences one sentence for each member that differs, with both addresses; empty once all lists agree
      */
@@ -87,9 +87,9 @@ public interface NodeListener {
     default void suspicious(NodeId from, String what) {}
 
     /**
-     * A member's state machine has given other results or events than those of other members. Called once on the leader
-     * that finds it, and once on that member. This is only a suspicion: if the states are equal, no risk
-     * follows, and the call may be repeated for later entries.
+     * A member's state machine has produced other results or events than those of other members. Called once on the
+     * leader that detects this, and once on that member. The replica is only suspected of diverging: if the states turn
+     * out to be equal, the node reports no risk, and may call this method again for later entries.
      */
     default void replicaDiffers(ReplicaDifference difference) {}
 

@@ -11,8 +11,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The future of a request to a node or a client. On a thread that must complete it, {@code get} and {@code join} throw
- * {@link IllegalStateException} instead of waiting, and so do those of its dependent stages. The request goes on.
+ * The future of a request to a node or a client. On a thread that is needed to complete this future, waiting would
+ * deadlock. There, {@code get} and {@code join} throw {@link IllegalStateException} instead, also on dependent stages.
+ * The request is not cancelled by that.
  *
  * <p>For libraries that are built on a {@link SessionLink}; applications see a {@link CompletableFuture}.
  */
@@ -29,7 +30,10 @@ public class RequestFuture<T extends @Nullable Object> extends CompletableFuture
         this.isOwnThread = isOwnThread;
     }
 
-    /** A future that has failed. Its dependent stages, which may send further requests, refuse to wait as well. */
+    /**
+     * Returns a failed future. Its dependent stages may send further requests, so their {@code get} and {@code join}
+     * also throw on a thread for which {@code isOwnThread} is true.
+     */
     public static <T extends @Nullable Object> CompletableFuture<T> failed(
             BooleanSupplier isOwnThread, Throwable failure) {
         CompletableFuture<T> failed = new RequestFuture<>(isOwnThread);

@@ -19,7 +19,7 @@ public interface SessionLink {
      */
     CompletableFuture<Applied> applyRequest(Bytes request);
 
-    /** Proposes a request like {@link #applyRequest(Bytes)}, but sends it to this cluster only. */
+    /** Proposes a request like {@link #applyRequest(Bytes)}, but sends it only to the cluster {@code only}. */
     CompletableFuture<Applied> applyRequest(Bytes request, ClusterId only);
 
     /**
@@ -67,7 +67,7 @@ public interface SessionLink {
     /** The monotonic and the wall clock. */
     ClockReading clocks();
 
-    /** Runs a task after a delay, on a thread that the application cannot block; not if the link was closed. */
+    /** Runs a task after a delay, on a thread that the application cannot block. A closed link runs no tasks. */
     void schedule(Duration delay, Runnable task);
 
     /**

@@ -42,7 +42,7 @@ public record SnapshotStream(Snapshot snapshot, InputStream state) implements Cl
         }
     }
 
-    /** The stream carries the origin, because a released record cannot get another component. */
+    /** A state stream with the backup's origin. Adding a component to the public record would break its API. */
     private static final class WithOrigin extends FilterInputStream {
         private final Origin origin;
 

@@ -18,15 +18,15 @@ public final class Spinner {
     /** This many yields take 10 to 20 us on an idle processor. */
     private static final int MAX_YIELDS = 20;
 
-    /** A longer yield has given a time slice to another thread. */
+    /** A yield that takes longer than this has lost a time slice to another thread. */
     private static final long SLOW_YIELD_NANOS = 1_000_000;
 
-    /** The number of waits without spinning: after the first slow yield, and at most. */
+    /** The bounds of the backoff, which is the number of waits that skip spinning after a slow yield. */
     private static final int MIN_BACKOFF = 64;
 
     private static final int MAX_BACKOFF = 8192;
 
-    /** Each wait with spinning reduces the backoff by the backoff divided by this number. */
+    /** Each wait that spins reduces the backoff by {@code backoff / BACKOFF_DECAY}. */
     private static final int BACKOFF_DECAY = 64;
 
     /** Work is rare if two waits begin at least this far apart. */

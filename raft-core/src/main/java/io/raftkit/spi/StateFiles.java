@@ -70,7 +70,7 @@ public final class StateFiles {
         }
     }
 
-    /** No files yet. */
+    /** Creates an empty set of files. */
     public StateFiles() {}
 
     /**
@@ -104,7 +104,8 @@ public final class StateFiles {
                     + " letters, digits, '.', '-' and '_', without a dot at the end, and not like a Windows device");
         }
         if (files.putIfAbsent(name, file) != null) {
-            throw new IllegalArgumentException("there are two files with the name " + name);
+            throw new IllegalArgumentException(
+                    "a snapshot keeps only file names, without directories, but two files have the name " + name);
         }
         return this;
     }

@@ -16,7 +16,7 @@ public interface Verifier {
     /** A verifier that checks nothing, for stores without files. */
     Verifier NONE = () -> () -> -1;
 
-    /** Begins a pass over all files, which may change meanwhile. Closing the store releases an unfinished one. */
+    /** Begins a pass over all files, which may change meanwhile. Closing the store releases an unfinished pass. */
     Pass begin() throws IOException;
 
     /** The damage that a pass or any other read has found, and that is not repaired yet. Must not block. */

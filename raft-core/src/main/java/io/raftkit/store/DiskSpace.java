@@ -61,7 +61,7 @@ final class DiskSpace {
         callbacks.add(() -> context.listener().usable(usableBytes));
     }
 
-    /** Tries again at once, because something was deleted. */
+    /** Retries at once if the disk was full, because a deletion may have freed space. */
     synchronized void freed(Context context) {
         if (isFull) {
             context.disk().execute(retry);
@@ -84,20 +84,28 @@ final class DiskSpace {
         try {
             retryLater(context);
         } catch (RuntimeException e) {
-            LOG.debug("{}/{}: the log is marked only when it closes", context.group(), context.self(), e);
+            LOG.debug(
+                    "{}/{}: cannot schedule the record that marks the last write as durable; it is written on close",
+                    context.group(),
+                    context.self(),
+                    e);
         }
     }
 
     /** Tries again later, because an allocation has failed for another reason than space. */
     void postponed(Context context, Exception why) {
-        LOG.warn("{}/{}: the log cannot allocate space yet: {}", context.group(), context.self(), explain(why));
+        LOG.warn(
+                "{}/{}: the log cannot preallocate space for later writes, and will try again in a second: {}",
+                context.group(),
+                context.self(),
+                explain(why));
         retryLater(context);
     }
 
     /** Logs a compaction that found no space. The log goes on as it is: a later compaction includes this one. */
     void notCompacted(Context context, LogId upTo, NoSpaceException why) {
         LOG.warn(
-                "{}/{}: there is no space to compact the log up to {}: {}",
+                "{}/{}: there is no space to compact the log up to {}, so its old entries stay for now: {}",
                 context.group(),
                 context.self(),
                 upTo,

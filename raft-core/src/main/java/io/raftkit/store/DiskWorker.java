@@ -125,8 +125,8 @@ public final class DiskWorker {
     }
 
     /**
-     * Writes the {@link IdleMark} if the log is idle. After a failed write or allocation, waits for one retry first,
-     * because a failure to write the mark would fail the whole log.
+     * Writes the {@link IdleMark} if the log is idle. After a failed write or allocation, writes it only if the failure
+     * persists at the next retry, because a failure to write the mark would fail the whole log.
      */
     private void markIfIdle() {
         boolean isRefused = queue.shortage() != null || preallocation.hasFailed();
@@ -150,7 +150,7 @@ public final class DiskWorker {
         }
     }
 
-    /** Marks an idle log, and tries again to write and preallocate. Runs on the disk loop. */
+    /** Writes the {@link IdleMark} if it is due, and retries writes and preallocation. Runs on the disk loop. */
     private void retry() {
         onDisk(this::markIfIdle);
         preallocation.retry();

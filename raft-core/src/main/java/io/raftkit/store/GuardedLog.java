@@ -102,7 +102,7 @@ public final class GuardedLog implements RiskSource, Verifiable {
         return log instanceof IdleMark marked && marked.needsMark();
     }
 
-    /** Takes no lock, like {@link #sync}. */
+    /** Writes the {@link IdleMark}. Takes no lock, like {@link #sync}. */
     void mark() throws IOException {
         if (log instanceof IdleMark marked) {
             marked.mark();
@@ -119,7 +119,7 @@ public final class GuardedLog implements RiskSource, Verifiable {
         }
     }
 
-    /** Call {@link WriteQueue#beginClose} first, so that no reader finds the log closed. */
+    /** Closes the log. Call {@link WriteQueue#beginClose} first, so that no reader accesses the closed log. */
     void close() throws IOException {
         content.lock();
         try {

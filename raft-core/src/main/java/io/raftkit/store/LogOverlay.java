@@ -34,7 +34,7 @@ final class LogOverlay {
     /** Consecutive entries from {@code cut + 1} on. */
     private final ArrayList<LogEntry> entries = new ArrayList<>(INITIAL_CAPACITY);
 
-    /** The number of the write that appended each of them; never decreases. */
+    /** For each element of {@link #entries}, the sequence number of the write that appended it; never decreases. */
     private long[] writes = new long[INITIAL_CAPACITY];
 
     /** Readers see the entries of the {@link BlockingLog} up to this index only. */
@@ -46,7 +46,7 @@ final class LogOverlay {
     /** Number of the last reset that is not durable yet, else 0. Until then, readers see nothing of the old log. */
     private long pendingReset;
 
-    /** Counts truncations and resets: what a reader found in the log is valid if there was none meanwhile. */
+    /** Counts truncations and resets. A concurrent read is valid only if this count did not change meanwhile. */
     private long replacements;
 
     /** Starts with the log that was recovered. */

@@ -43,8 +43,8 @@ public final class NonResumablePartial implements SnapshotStore.Partial {
     public Snapshot commit() throws IOException {
         if (received != announced.sizeBytes() || (int) crc.getValue() != announced.crc32c()) {
             writer.close();
-            throw new IOException(
-                    "length or checksum of the received snapshot up to " + announced.lastIncluded() + " are wrong");
+            throw new IOException("the received snapshot up to " + announced.lastIncluded()
+                    + " is discarded: its length or checksum differs from what the sender announced");
         }
         output.close();
         return writer.commit();

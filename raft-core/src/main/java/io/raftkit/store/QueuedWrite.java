@@ -21,7 +21,7 @@ final class QueuedWrite extends CompletableFuture<Void> implements Runnable {
 
     private final long bytes;
 
-    // Changes that the log must get before the entries; cleared one by one when it has them.
+    // Changes that are passed to the log before the entries. Each is cleared once the log has accepted it.
     private @Nullable LogId reset;
     private @Nullable HardState hardState;
     private boolean truncates;
@@ -99,10 +99,10 @@ final class QueuedWrite extends CompletableFuture<Void> implements Runnable {
         syncNanos = nanos;
     }
 
-    /** The write is durable. */
+    /** Completes the future, and reports the sync time. Called once the write is durable. */
     @Override
     public void run() {
-        write = NOTHING; // the caller may keep the future for long
+        write = NOTHING; // releases the entries, because the caller may keep this future for a long time
         listener.synced(syncNanos);
         complete(null);
     }

@@ -135,7 +135,8 @@ final class SharedCommit {
                 view.batch.complete(callbacks, view.listener(), nanos);
             }
             view.batch.clear();
-            if (!view.equals(lastWriter)) { // trimming a sole writer would regrow its arrays for each batch
+            // Do not trim the last writer's overlay: if it writes alone, its arrays would regrow for each batch.
+            if (!view.equals(lastWriter)) {
                 view.queue.overlay().trim();
             }
             LogId upTo = view.queue.takeCompaction(view.batch);

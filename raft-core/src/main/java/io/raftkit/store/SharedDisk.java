@@ -9,7 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A recovered log of many replicas, whose methods may block. {@link SharedStore} adds queues, turns and reports.
+ * A recovered log of many replicas, whose methods may block. {@link SharedStore} adds a write queue for
+ * each replica, fair scheduling among the replicas, and reports to the disk listeners.
  *
  * <p>Each replica is a {@link BlockingLog} that allows concurrent reads. Its changes wait for the next {@link #sync},
  * which makes those of all replicas durable. It is compacted only while no change waits. All other calls come one at a
@@ -21,7 +22,10 @@ public interface SharedDisk extends LogSpace, IdleMark, Verifiable {
         /** A part of the log was deleted: writes that found no space may find it now. */
         void spaceFreed();
 
-        /** The replica keeps old entries that are costly, or impossible, to copy: its node should compact it. */
+        /**
+         * The group's replica retains old entries that are costly or impossible to copy when space is reclaimed. Its
+         * node should compact the log.
+         */
         void shouldCompact(GroupId group);
     }
 

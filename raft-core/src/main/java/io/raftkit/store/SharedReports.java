@@ -48,7 +48,10 @@ final class SharedReports implements DiskListener {
         views.remove(view);
     }
 
-    /** Reports the free space to a replica that has written, unless it knows it. Needs the store's disk lock. */
+    /**
+     * Reports the free space to a replica that has just written, unless that value was already reported to it. The
+     * caller holds the store's disk lock.
+     */
     void wrote(SharedView view) {
         long bytes = usableBytes;
         if (view.reportedUsable != bytes) {

@@ -213,7 +213,7 @@ public final class SharedStore implements RiskSource {
         }
     }
 
-    /** Gives a replica a turn if it has work. Does not wait for the disk. */
+    /** Queues a replica for the next batches if it has work. Does not wait for the disk. */
     void offer(SharedView view) {
         if (commits.offer(view)) {
             scheduleDrain();
@@ -268,7 +268,7 @@ public final class SharedStore implements RiskSource {
         callbacks.run();
     }
 
-    /** Marks an idle log, and tries again to write and preallocate. Runs on the disk loop. */
+    /** Writes the {@link IdleMark} if it is due, and retries writes and preallocation. Runs on the disk loop. */
     private void retry() {
         onDisk(() -> {
             if (!commits.hasWork()) {
@@ -311,7 +311,7 @@ public final class SharedStore implements RiskSource {
             if (view.queue.beginClose()) {
                 Step rest = () -> mayFreeSpace(commits.commitRest(List.of(view)));
                 if (view.queue.isEmpty()) {
-                    rest.run(); // at most a compaction, which changes no file
+                    rest.run(); // needs no protection from interrupts: at most a compaction, which changes no file
                 } else {
                     Uninterrupted.perform(rest);
                 }
@@ -380,7 +380,7 @@ public final class SharedStore implements RiskSource {
                 .orElse(null);
     }
 
-    /** The work of the disk between batches. It also goes on while replicas wait for space, because it frees some. */
+    /** The disk's background work between batches. It continues while replicas wait for space, as it frees space. */
     private final class Background implements LogSpace, SharedDisk.Events {
         @Override
         public boolean preallocate() throws IOException {

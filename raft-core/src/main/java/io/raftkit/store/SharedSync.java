@@ -82,7 +82,7 @@ public final class SharedSync<T> {
             change.make(batch.items);
             batch.isDurable = true;
         } catch (ClosedByInterruptException e) {
-            throw e; // concerns only this caller
+            throw e; // only this caller was interrupted: the other callers retry their items alone
         } catch (IOException e) {
             batch.failure = e;
             throw e;

@@ -20,7 +20,7 @@ final class WriteBatch {
     private int applied;
     private boolean hasReset;
 
-    /** Begins a batch with the first writes of the queue: at most {@code maxBytes}, but one if there is any. */
+    /** Begins a batch with the first writes of the queue, up to {@code maxBytes} in total but at least one write. */
     void takeFrom(Deque<QueuedWrite> queue, long maxBytes) {
         while (!queue.isEmpty() && (writes.isEmpty() || bytes + queue.element().bytes() <= maxBytes)) {
             bytes += queue.element().bytes();
@@ -42,7 +42,7 @@ final class WriteBatch {
         return applied;
     }
 
-    /** Whether a reset is among them, which may have freed space. */
+    /** Whether one of the applied writes is a reset, which may have freed space. */
     boolean hasReset() {
         return hasReset;
     }
@@ -83,7 +83,7 @@ final class WriteBatch {
                 append(entries, log);
                 applied = end;
             } catch (NoSpaceException e) {
-                // The first of them may fit.
+                // There is no space for all writes together. Append them one by one, because the first ones may fit.
             }
         }
         while (applied < end) {

@@ -54,7 +54,8 @@ public final class WriteQueue {
     public CompletionStage<Void> write(LogWrite write) {
         long bytes = LogEntry.sizeBytes(write.entries());
         if (bytes > MAX_WRITE_BYTES) {
-            throw new IllegalArgumentException("a write of " + bytes + " bytes is larger than " + MAX_WRITE_BYTES);
+            throw new IllegalArgumentException(
+                    "a log write of " + bytes + " bytes is larger than the limit of " + MAX_WRITE_BYTES);
         }
         return add(new QueuedWrite(null, write, bytes));
     }
@@ -112,7 +113,10 @@ public final class WriteQueue {
         }
     }
 
-    /** Removes and returns the compaction, if the log has its entry after the applied writes of {@code batch}. */
+    /**
+     * Removes and returns the pending compaction, if the log contains its last entry now that {@code batch} has been
+     * applied. Otherwise returns null.
+     */
     synchronized @Nullable LogId takeCompaction(WriteBatch batch) {
         if (!isCompactable(durableNumber + batch.applied())) {
             return null;

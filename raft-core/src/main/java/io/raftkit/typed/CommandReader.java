@@ -149,7 +149,8 @@ final class CommandReader<C> implements RiskSource {
                 throwErrorIn(e);
             }
             boolean isTooEarly = isLegacy && objection(command).isEmpty();
-            if (!isTooEarly && risks.isEmpty()) { // no risk if too early: all nodes reject the command
+            // If only the legacy decoder fails, all nodes reject the command alike, so there is no risk to report.
+            if (!isTooEarly && risks.isEmpty()) {
                 risks = List.of(skippedAt(context));
             }
             IllegalArgumentException reason = isTooEarly

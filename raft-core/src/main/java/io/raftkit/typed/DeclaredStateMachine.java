@@ -129,7 +129,8 @@ public abstract class DeclaredStateMachine<C, Q, R, S> implements TypedStateMach
         if (declared.type != null) {
             return Optional.of(declared.type);
         }
-        try (Capture capture = declared.capture()) { // a proxy, for which no constructor has run
+        // The field is null in a proxy, for which no constructor has run. Get the type from the target's capture.
+        try (Capture capture = declared.capture()) {
             return capture instanceof Captured<?> own ? Optional.of(own.type) : Optional.empty();
         }
     }

@@ -289,7 +289,7 @@ final class DescribedProtobuf implements Described {
             };
             if (wireType == expected) {
                 value(single, tag, depth);
-            } else if (isRepeated && wireType == WireFormat.WIRETYPE_LENGTH_DELIMITED) { // packed
+            } else if (isRepeated && wireType == WireFormat.WIRETYPE_LENGTH_DELIMITED) { // packed encoding
                 int outer = in.pushLimit(in.readRawVarint32());
                 while (!in.isAtEnd()) {
                     value(single, tag - wireType + expected, depth);

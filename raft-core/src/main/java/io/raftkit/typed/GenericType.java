@@ -22,7 +22,8 @@ public abstract class GenericType<T> {
     protected GenericType() {
         if (!(getClass().getGenericSuperclass() instanceof ParameterizedType declared)
                 || declared.getRawType() != GenericType.class) {
-            throw new IllegalArgumentException("name the type, as in new GenericType<List<String>>() {}");
+            throw new IllegalArgumentException(
+                    "extend GenericType directly and name the type, as in new GenericType<List<String>>() {}");
         }
         type = declared.getActualTypeArguments()[0];
     }

@@ -59,7 +59,7 @@ final class KotlinObjects {
                 }
             }
         } catch (IOException | ReflectiveOperationException | LinkageError e) {
-            singletons.clear(); // without evidence, no command is refused
+            singletons.clear(); // the class files cannot be analysed, so no command is refused
         }
     }
 
@@ -124,7 +124,7 @@ final class KotlinObjects {
                 case 8, 16, 19, 20 -> in.skipNBytes(2);
                 case 15 -> in.skipNBytes(3);
                 case 3, 4, 11, 17, 18 -> in.skipNBytes(4);
-                case 5, 6 -> { // a long or a double takes two places
+                case 5, 6 -> { // a long or a double takes two slots of the constant pool
                     in.skipNBytes(8);
                     i++;
                 }

@@ -189,7 +189,7 @@ public final class ProtobufCodec<T extends Message> implements Codec<T> {
 
         private void skipRemoved(Descriptor message, int tag) throws IOException {
             int number = WireFormat.getTagFieldNumber(tag);
-            // Some versions of protobuf skip groups without a limit of depth.
+            // Unknown groups are always refused, because some versions of protobuf skip them without a depth limit.
             if (!(ignoresUnknown || message.isReservedNumber(number))
                     || WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_START_GROUP) {
                 throw new IOException(message.getName() + " has no field " + number);

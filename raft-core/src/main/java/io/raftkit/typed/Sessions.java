@@ -112,7 +112,9 @@ final class Sessions {
             }
             if (!waiting.isEmpty() && waitingBytes + command.length() > link.maxPendingBytes()) {
                 return RequestFuture.failed(
-                        link::isOwnThread, new OverloadedException(waiting.size() + " commands wait for a session"));
+                        link::isOwnThread,
+                        new OverloadedException(waiting.size()
+                                + " commands wait for a session to open, and the queue is full: try again later"));
             }
             waiting.add(next);
             waitingBytes += command.length() + OVERHEAD_BYTES;

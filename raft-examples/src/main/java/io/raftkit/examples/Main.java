@@ -65,7 +65,10 @@ public final class Main {
         return io.raftkit.cli.Main.addTo(commandLine, Main::keyValueStoreOf);
     }
 
-    /** A directory from before servers recorded their state machine can only be one of this program. */
+    /**
+     * Returns a key-value state machine if the directory's owner file names one of this program's key-value stores;
+     * otherwise empty.
+     */
     private static Optional<StateMachine> keyValueStoreOf(Path data) {
         boolean isOwn =
                 ServerDirectory.isOfOneOf(data, KeyValueStore.class, DiskKeyValueStore.class, RocksKeyValueStore.class);

@@ -42,7 +42,7 @@ record Additions(
         boolean zones,
         Findings types,
         boolean isStrict) {
-    /** For the standard mapper. */
+    /** All additions, for the standard mapper, which is used when the application supplies none. */
     static final Additions ALL = new Additions(Scalar.ALL, Scalar.ALL, true, false, Findings.NONE, true);
 
     private static final List<Class<? extends Annotation>> EXPLICIT = List.of(

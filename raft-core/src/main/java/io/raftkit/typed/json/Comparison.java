@@ -148,7 +148,8 @@ final class Comparison {
                     && ScalarTypes.isPrimitive(from)
                     && to.kind() == Kind.SCALAR
                     && !ScalarTypes.isPrimitive(to)) {
-                retyped(from, to, part(now, name)); // a 0 was not written, and would be read as null
+                // The old version omitted the field when it was 0. The new type is nullable, and would read null.
+                retyped(from, to, part(now, name));
             } else {
                 compare(from, to, part(now, name));
             }

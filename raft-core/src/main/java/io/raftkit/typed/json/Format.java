@@ -213,7 +213,7 @@ final class Format<T> {
         return false;
     }
 
-    /** Whether the JSON has a field that only the other format knows. */
+    /** Whether the JSON has a field that this format does not know, but that {@code other} writes. */
     boolean findsFieldOf(Format<T> other, Bytes encoded) {
         AtomicBoolean isFound = new AtomicBoolean();
         try {
@@ -235,7 +235,9 @@ final class Format<T> {
         try {
             return readHere(encoded, ignores);
         } catch (RuntimeException | Error e) {
-            requireShallow(encoded); // like older releases, report syntax errors first: results may quote them
+            // If the JSON also has a syntax error, report that instead, as older releases do. The message may become
+            // part of a command's result, which must be equal on all nodes.
+            requireShallow(encoded);
             throw e;
         }
     }
@@ -305,7 +307,7 @@ final class Format<T> {
     }
 
     private boolean isTooDeep(Bytes encoded) throws JsonFailure {
-        // Each level takes at least a byte.
+        // Each nesting level takes at least one byte, so short input needs no check.
         return encoded.length() > MAX_DEPTH && mapper.isDeeperThan(MAX_DEPTH, encoded);
     }
 

@@ -50,7 +50,7 @@ public final class Jackson2Mapper extends Mapper {
         return new Jackson2Mapper(builder.build(), false);
     }
 
-    /** {@code ObjectMapper.copy()} refuses subclasses that do not override it. */
+    /** Copies a mapper. {@code ObjectMapper.copy()} cannot be used: it refuses subclasses that do not override it. */
     private static final class Copy extends ObjectMapper {
         private static final long serialVersionUID = 1;
 
@@ -70,7 +70,7 @@ public final class Jackson2Mapper extends Mapper {
     }
 
     @Override
-    @SuppressWarnings("deprecation") // only factories of JSON can be rebuilt
+    @SuppressWarnings("deprecation") // the alternative, rebuilding the factory, works only for JSON factories
     Mapper unlimited() {
         ObjectMapper copy = new Copy(json);
         JsonFactory parsers = copy.getFactory();

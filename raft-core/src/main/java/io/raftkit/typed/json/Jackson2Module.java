@@ -156,7 +156,10 @@ final class Jackson2Module extends SimpleModule {
                     : null;
         }
 
-        /** Gives a hidden {@code getName()} its own property name, so that the component {@code name} stays visible. */
+        /**
+         * Gives an omitted method such as {@code getName()} a property name of its own. Otherwise Jackson would group
+         * it with the record component {@code name}, and omit that too.
+         */
         @Override
         public @Nullable String findImplicitPropertyName(AnnotatedMember member) {
             return hasIgnoreMarker(member) ? member.getName() : null;

@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
 final class Jackson2Order extends BeanSerializerModifier {
     private Jackson2Order() {}
 
-    /** Runs after the application's modifiers, which may expect Jackson's own serializers. */
+    /** Installs this modifier to run after the application's modifiers, which may expect Jackson's own serializers. */
     static void addTo(ObjectMapper mapper) {
         if (mapper.getSerializerFactory() instanceof BasicSerializerFactory factory) {
-            // Jackson can only prepend, so the configuration is rebuilt from its end.
+            // Jackson can only prepend a modifier. To put this one last, rebuild the configuration in reverse order.
             SerializerFactoryConfig original = factory.getFactoryConfig();
             SerializerFactoryConfig config = new SerializerFactoryConfig().withSerializerModifier(new Jackson2Order());
             for (BeanSerializerModifier each : reversed(original.serializerModifiers())) {
@@ -88,7 +88,7 @@ final class Jackson2Order extends BeanSerializerModifier {
             writer.serialize(FixedOrder.of(value), out, context);
         }
 
-        /** Does not sort, because the JSON would name the class of the copy. */
+        /** Does not sort a value with a type tag, because the tag would name the class of the sorted copy. */
         @Override
         public void serializeWithType(Object value, JsonGenerator out, SerializerProvider context, TypeSerializer tags)
                 throws IOException {

@@ -37,7 +37,7 @@ import tools.jackson.databind.type.TypeFactory;
 public final class Jackson3Mapper extends Mapper {
     private final ObjectMapper json;
 
-    /** The mapper to which additions are made. */
+    /** The mapper without {@link Additions}, from which {@link #with} builds its copies. */
     private final ObjectMapper origin;
 
     /** A parser factory without length limits, used instead of the mapper's immutable factory; null if not needed. */
@@ -54,7 +54,10 @@ public final class Jackson3Mapper extends Mapper {
         return new Jackson3Mapper(json, json, null);
     }
 
-    /** Reads like {@link Jackson2Mapper#standard}, so that a log replays alike after a change of Jackson. */
+    /**
+     * The default mapper. It reads like {@link Jackson2Mapper#standard}, so that replaying a log gives the same state
+     * with either Jackson version.
+     */
     public static Mapper standard(Type type) {
         SimpleModule unsupported = new SimpleModule();
         Scalar.ALL.forEach(each -> refuse(unsupported, each.type()));
@@ -77,7 +80,7 @@ public final class Jackson3Mapper extends Mapper {
         });
     }
 
-    /** Does not find the subtypes of sealed types, like Jackson 2. */
+    /** Turns off Jackson 3's discovery of the subtypes of sealed types, which Jackson 2 does not have. */
     private static final class Unsealed extends JacksonAnnotationIntrospector {
         private static final long serialVersionUID = 1;
 

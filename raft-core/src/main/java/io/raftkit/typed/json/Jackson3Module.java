@@ -149,7 +149,10 @@ final class Jackson3Module extends SimpleModule {
                     : null;
         }
 
-        /** Gives a hidden {@code getName()} its own property name, so that the component {@code name} stays visible. */
+        /**
+         * Gives an omitted method such as {@code getName()} a property name of its own. Otherwise Jackson would group
+         * it with the record component {@code name}, and omit that too.
+         */
         @Override
         public @Nullable String findImplicitPropertyName(MapperConfig<?> config, AnnotatedMember member) {
             return hasIgnoreMarker(config, member) ? member.getName() : null;

@@ -21,7 +21,7 @@ import tools.jackson.databind.type.MapType;
 final class Jackson3Order extends ValueSerializerModifier {
     private Jackson3Order() {}
 
-    /** Runs after the application's modifiers, which may expect Jackson's own serializers. */
+    /** Installs this modifier to run after the application's modifiers, which may expect Jackson's own serializers. */
     static void addTo(MapperBuilder<?, ?> mapper) {
         mapper.serializerFactory(mapper.serializerFactory().withSerializerModifier(new Jackson3Order()));
     }
@@ -63,7 +63,7 @@ final class Jackson3Order extends ValueSerializerModifier {
             writer.serialize(FixedOrder.of(value), out, context);
         }
 
-        /** Does not sort, because the JSON would name the class of the copy. */
+        /** Does not sort a value with a type tag, because the tag would name the class of the sorted copy. */
         @Override
         public void serializeWithType(
                 Object value, JsonGenerator out, SerializationContext context, TypeSerializer tags) {

@@ -160,7 +160,8 @@ final class LossyReadDetector {
         int index = -1;
         String tag;
         Tree content = value;
-        if (value.token() == Token.ARRAY && children.size() == 2) { // also for a subtype that is no object
+        // A ["tag", value] pair. Jackson also uses it for a subtype whose value is not a JSON object.
+        if (value.token() == Token.ARRAY && children.size() == 2) {
             tag = children.get(0).text();
             content = children.get(1);
         } else if (type.detail().startsWith(SchemaAnalysis.TAG_FIELD)) {

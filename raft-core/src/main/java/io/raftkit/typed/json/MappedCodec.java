@@ -13,13 +13,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JSON codec for either Jackson. It takes the first {@link Format} that accepts a value:
+ * The JSON codec for Jackson 2 and 3. It uses the first {@link Format} that accepts a value:
  *
  * <pre>
- *   format     mapper                                       for
- *   strict     as at the first use, with additions          everything
- *   lenient    like strict, but with its own leniency       all but commands
- *   legacy     the given one itself                         all but commands; alone for those below feature level 2
+ *   format    mapper                                               used for
+ *   strict    a copy made at the first use, with additions         all values
+ *   lenient   like strict, but with the mapper's lenient settings  all values except commands
+ *   legacy    the original mapper                                  all values except commands; also the only
+ *                                                                  format for commands below feature level 2
  * </pre>
  *
  * <p>A snapshot that these refuse is tried without Jackson's limits of length, and then with {@link SnapshotFields}.
@@ -101,7 +102,8 @@ public final class MappedCodec<T> implements Codec<T> {
             try {
                 format = new Format<>(type, mapper, additions.get(), false);
             } catch (IllegalArgumentException e) {
-                throw new IllegalStateException(e.getMessage(), e); // a setup error must not skip a command
+                // Not an IllegalArgumentException, which would make the node skip the command as invalid.
+                throw new IllegalStateException(e.getMessage(), e);
             }
             strict = format;
         }
@@ -129,7 +131,8 @@ public final class MappedCodec<T> implements Codec<T> {
     @Override
     public Bytes encode(T value) {
         SnapshotScope scope = SnapshotScope.current();
-        // 0.3.0 cannot restore a snapshot beyond Jackson's limits.
+        // Exceed Jackson's length limits only in a snapshot, and only from the feature level SHAPES on: release 0.3.0
+        // could not restore such a snapshot.
         return scope == null || scope.features() < Levels.SHAPES
                 ? write(value)
                 : either(() -> write(value), () -> unlimited().write(value));
@@ -158,7 +161,9 @@ public final class MappedCodec<T> implements Codec<T> {
         } catch (IllegalArgumentException refusal) {
             return unlimited().readSnapshot(encoded, ignoresUnknown, scope);
         }
-        if (exact.isEmpty()) { // decode again after the review, so that the heap never holds two states
+        // Only a lenient format could read the snapshot, so check it for renamed fields. The value is dropped and
+        // decoded again afterwards, so that the heap never holds two states.
+        if (exact.isEmpty()) {
             snapshotFields.review(unlimited().strict(), encoded, scope);
         }
         return exact.orElseGet(reader).value();

@@ -119,7 +119,7 @@ final class OmittedFields {
         try {
             return value == null ? null : write(value, writer, any -> false);
         } catch (IllegalArgumentException e) {
-            return null; // a getter has failed at the missing field
+            return null; // a getter threw an exception, presumably because of the omitted field
         }
     }
 

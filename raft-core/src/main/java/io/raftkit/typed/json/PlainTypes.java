@@ -26,7 +26,10 @@ final class PlainTypes {
     private static final Set<Class<?>> FINAL =
             Set.of(String.class, Boolean.class, Integer.class, Long.class, Double.class, UUID.class);
 
-    /** Plain only for reading, which creates JDK classes. A written value may be of an application's subclass. */
+    /**
+     * Types that are plain only for reading, where Jackson creates JDK classes. A value that is written may be an
+     * instance of an application's subclass.
+     */
     private static final Set<Class<?>> OPEN =
             Set.of(List.class, Set.class, Map.class, Optional.class, BigDecimal.class, BigInteger.class);
 
@@ -50,7 +53,8 @@ final class PlainTypes {
             return type instanceof ParameterizedType generic
                     ? isPlain(generic.getRawType()) && all(generic.getActualTypeArguments(), this::isPlain)
                     : type instanceof Class<?> raw && (!visited.add(raw) || isPlainClass(raw));
-        } catch (LinkageError | TypeNotPresentException e) { // in a signature that Jackson does not need
+        } catch (LinkageError | TypeNotPresentException e) {
+            // A method or constructor signature names a missing class, which Jackson itself may never need.
             return false;
         }
     }

@@ -78,7 +78,8 @@ final class RoundTrip {
         }
         Tree before = mapper.parse(sent);
         Tree after = mapper.parse(rewritten);
-        Tree again = written(command); // a getter that reads the clock also differs here
+        // Write the original a second time. A value that differs even then, such as the current time, is no loss.
+        Tree again = written(command);
         return classes.stream()
                 .flatMap(each -> each.unread().stream()
                         .filter(name -> isLost(name, before, after) && !isLost(name, before, again))

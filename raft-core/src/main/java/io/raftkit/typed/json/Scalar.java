@@ -54,7 +54,7 @@ public record Scalar<T>(Class<T> type, Function<T, String> writer, Function<Stri
             of(Year.class, text -> Year.of(Integer.parseInt(text)), "2001"),
             of(YearMonth.class, Scalar::yearMonth, "2001-02"));
 
-    /** Jackson 2 writes a month by name, like any enum; Jackson 3 does not. */
+    /** Makes Jackson 3 write a month by name, as Jackson 2 does for any enum. */
     static final Scalar<Month> MONTH = of(Month.class, Month::valueOf, "MAY");
 
     private static <T> Scalar<T> of(Class<T> type, Function<String, T> parser, String example) {

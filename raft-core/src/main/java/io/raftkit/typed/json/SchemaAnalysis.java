@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Derives the schema that a mapper reads. A type whose JSON structure cannot be determined is marked as opaque. */
 final class SchemaAnalysis {
-    /** The parts of containers. */
+    /** The names of a container's parts in the schema: its elements or values, and the keys of a map. */
     static final String CONTENT = "content";
 
     static final String KEY = "key";

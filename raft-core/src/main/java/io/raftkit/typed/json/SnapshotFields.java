@@ -42,7 +42,7 @@ final class SnapshotFields {
         }
     }
 
-    /** A value that was read without its unknown fields, and their places. */
+    /** A value that was read without its unknown fields, and the skipped fields in the form {@code Type.field}. */
     private record Partial<T>(T value, Set<String> skipped, LossyReadDetector losses) {
         static <T> Partial<T> of(Format<T> format, Bytes encoded) {
             Set<String> names = new HashSet<>();

@@ -170,7 +170,8 @@ final class TypeAnalysis {
             case FIELDS -> visitFields(shape);
             case OPAQUE -> throw opaque(shape, place);
             case ABSTRACT -> {
-                // Subtypes of this abstract type are visited as siblings. Class-name tags need no list of subtypes.
+                // An abstract subtype is acceptable if it has subtypes, which are visited as its siblings, or if its
+                // tags are class names, which need no list of subtypes.
                 boolean hasSubtypes = siblings.stream().anyMatch(each -> each != raw && raw.isAssignableFrom(each));
                 if (!hasSubtypes && (!shape.isTagged() || raw.getSimpleName().equals(tag))) {
                     throw notSealed(raw, place);
@@ -180,7 +181,7 @@ final class TypeAnalysis {
         }
     }
 
-    /** The subtypes of a sealed type at all levels. An enum is sealed if a constant has a body. */
+    /** The subtypes of a sealed type at all levels. Excludes enums, which count as sealed if a constant has a body. */
     private static Stream<Class<?>> permitted(Class<?> type) {
         if (!type.isSealed() || type.isEnum()) {
             return Stream.empty();

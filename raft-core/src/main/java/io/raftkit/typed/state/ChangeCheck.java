@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 final class ChangeCheck {
     private final JsonOutput discarded = new JsonOutput(OutputStream.nullOutputStream(), 64);
 
-    /** For {@code initial}, see {@link RecordAdapter}. */
+    /**
+     * Checks the parts of {@code value} that differ from {@code previous}. {@link RecordAdapter} explains
+     * {@code initial}.
+     */
     @SuppressWarnings("ReferenceEquality") // equals would visit the whole state
     void check(
             TypeAdapter adapter,

@@ -6,7 +6,7 @@ import java.util.List;
 /** An enum, by the names of its constants. Both lists are in the order of their ordinals. */
 record EnumAdapter(Class<?> type, List<?> constants, List<Label> labels) implements TextAdapter {
     @Override
-    @SuppressWarnings("EnumOrdinal") // is not stored
+    @SuppressWarnings("EnumOrdinal") // the ordinal is only a list index, and is never stored
     public String text(Object value, ReaderSchema readerSchema) throws IOException {
         return readerSchema.require(labels.get(((Enum<?>) value).ordinal()));
     }

@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.Spliterator;
 import org.jspecify.annotations.Nullable;
 
-/** An unmodifiable collection of frozen values, which keeps its order and may contain null. */
+/** An unmodifiable collection of frozen (deeply immutable) values. It keeps its order and may contain null. */
 sealed interface Frozen {
     /** The elements in their own order if they have one, and otherwise sorted: hash codes differ between JVMs. */
     @SuppressWarnings("unchecked") // all values of a simple type or an enum can be compared with each other

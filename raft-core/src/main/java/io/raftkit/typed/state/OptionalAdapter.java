@@ -41,7 +41,7 @@ record OptionalAdapter(Object empty, TypeAdapter content) implements TypeAdapter
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // a frozen copy is equal to its original
+    @SuppressWarnings("ReferenceEquality") // equals cannot tell a frozen copy from its original
     public Object freeze(Object value, Nesting nesting) {
         Object inner = unwrap(value);
         Object frozen = content.freezeNullable(inner, nesting);

@@ -30,7 +30,7 @@ final class RecordAdapter implements TypeAdapter {
     /** The fields for which the constructor replaces null by a default. Complete when the type is analysed. */
     private final BitSet defaulted = new BitSet();
 
-    private @Nullable Boolean isAlwaysFrozen; // threads that race compute the same
+    private @Nullable Boolean isAlwaysFrozen; // cached without a lock: racing threads compute the same value
 
     /** The caller fills {@code parts} afterwards, since a record may contain itself. */
     RecordAdapter(
@@ -100,7 +100,7 @@ final class RecordAdapter implements TypeAdapter {
         return isAlwaysFrozen() ? record : nesting.descend(() -> freezeFields(record, previous, nesting));
     }
 
-    @SuppressWarnings("ReferenceEquality") // a frozen copy is equal to its original
+    @SuppressWarnings("ReferenceEquality") // equals cannot tell a frozen copy from its original
     private Object freezeFields(Object record, @Nullable Object previous, Nesting nesting) {
         @Nullable Object[] values = values(record);
         boolean isChanged = false;

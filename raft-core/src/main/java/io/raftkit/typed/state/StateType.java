@@ -112,7 +112,7 @@ public final class StateType<S> implements DescribedState {
         out.drain();
     }
 
-    /** Whether the state is not yet a record at the snapshot's last entry. */
+    /** Whether the state still has its old type, from before it became a record, at the snapshot's last entry. */
     private boolean isBefore(FormerState conversion, SnapshotScope scope) {
         return shapes.decode(scope.recorded().getOrDefault(this, Bytes.EMPTY))
                 .map(FormerState::isBare)

@@ -169,7 +169,10 @@ final class Demo {
         }
     }
 
-    /** Waits for the pairs, because even the leader's commit index can be stale after an election. */
+    /**
+     * Polls until the node holds the expected number of key-value pairs. A single read is not enough, because even the
+     * leader's commit index can be stale after an election.
+     */
     private void awaitPairs(RaftNode node, long expected) throws InterruptedException {
         long actual = await(
                 () -> Optional.of(pairs(node)).filter(count -> count >= expected),

@@ -58,7 +58,7 @@ public final class DemoCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (spec == null) {
-            throw new IllegalStateException("the command line sets the command's specification");
+            throw new IllegalStateException("spec is not set: run this command through picocli's CommandLine");
         }
         if (LoggerFactory.getLogger("io.raftkit") instanceof Logger logger) {
             logger.setLevel(Level.ERROR);

@@ -46,7 +46,7 @@ public final class ElectionCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (spec == null) {
-            throw new IllegalStateException("the command line sets the command's specification");
+            throw new IllegalStateException("spec is not set: run this command through picocli's CommandLine");
         }
         PrintWriter out = spec.commandLine().getOut();
         Path directory = Files.createTempDirectory("raftkit-election-");
@@ -119,7 +119,10 @@ public final class ElectionCommand implements Callable<Integer> {
         }
     }
 
-    /** Does not ask the {@code former} worker, which may not have handled its signal yet. */
+    /**
+     * Waits until an instance does the work, and returns its number. Skips the {@code former} worker, which may not
+     * have handled its termination signal yet.
+     */
     private int awaitWorker(List<Integer> ports, int former) throws IOException, InterruptedException {
         return await(
                 "an instance that works",

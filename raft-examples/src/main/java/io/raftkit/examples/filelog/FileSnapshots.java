@@ -108,12 +108,15 @@ public final class FileSnapshots implements SnapshotStore {
         }
     }
 
-    /** Writes the description again: the previous process may have ended before it was durable. */
+    /**
+     * Loads a snapshot's {@code N.snapshot} file, and writes the file again, because the previous process may have
+     * ended before it was durable.
+     */
     private void recover(long number) throws IOException {
         try {
             store(Stored.decode(number, read(description(number))));
         } catch (CorruptRecordException e) {
-            LOG.warn("Ignoring {}: {}", description(number), e.getMessage());
+            LOG.warn("ignoring the snapshot of the corrupt file {}: {}", description(number), e.getMessage());
         }
     }
 
@@ -211,7 +214,8 @@ public final class FileSnapshots implements SnapshotStore {
         attempts.forEach(each -> unused.remove(each.number));
         for (long number : unused) {
             try {
-                DurableFiles.delete(description(number)); // first: there must be none without its state
+                // Delete N.snapshot first, so that a crash cannot leave it without its N.state file.
+                DurableFiles.delete(description(number));
                 Files.deleteIfExists(directory.resolve(number + ".snapshot.tmp"));
                 Files.deleteIfExists(state(number));
             } catch (IOException e) { // Windows may keep a file while it is read
@@ -270,7 +274,7 @@ public final class FileSnapshots implements SnapshotStore {
         public Snapshot commit() throws IOException {
             try (channel) {
                 output.flush();
-                channel.force(true); // fails if the attempt has ended
+                channel.force(true); // fails if this writer was closed
                 DurableFiles.syncDirectory(directory);
                 Snapshot snapshot = new Snapshot(metadata, channel.size(), (int) crc.getValue());
                 publish(snapshot);
@@ -299,7 +303,7 @@ public final class FileSnapshots implements SnapshotStore {
                         deleteUnused();
                     }
                 } catch (IOException e) {
-                    LOG.warn("{} could not be cleaned up: {}", directory, e.toString());
+                    LOG.warn("unused snapshot files in {} could not be deleted: {}", directory, e.toString());
                 }
             }
         }

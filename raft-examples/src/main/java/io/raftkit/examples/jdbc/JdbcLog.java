@@ -136,7 +136,7 @@ public final class JdbcLog implements BlockingLog, RiskSource {
         long bytes = 0;
         while ((bytes <= maxBytes || entries.isEmpty()) && rows.next()) {
             if (entries.isEmpty() && rows.getLong("log_index") != first) {
-                break; // compacted
+                break; // the first requested entry is not in the log, for example after a compaction
             }
             LogEntry entry = entry(rows, first + entries.size());
             bytes += entry.sizeBytes();

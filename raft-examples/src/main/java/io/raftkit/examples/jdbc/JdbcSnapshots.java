@@ -118,7 +118,8 @@ public final class JdbcSnapshots implements SnapshotStore, RiskSource {
 
     @Override
     public synchronized void deleteBefore(long index) throws IOException {
-        deleteUnused(); // or an older snapshot could take the place of a deleted one
+        // First delete the snapshots beyond the newest two. Otherwise they would count as kept after this call.
+        deleteUnused();
         for (Stored each : kept()) {
             if (each.snapshot().index() < index) {
                 delete(each.id());
@@ -140,10 +141,11 @@ public final class JdbcSnapshots implements SnapshotStore, RiskSource {
         }
     }
 
-    /** The next {@link #begin} deletes the pieces of open writers, as after a crash. */
+    /** Closes the store. The pieces of open writers stay, as after a crash, until the next {@link #begin}. */
     @Override
     public void close() {
-        sql.close(); // first: a call that waits for the database holds the monitor
+        // Close before synchronizing: this ends a call that holds the monitor while it waits for the database.
+        sql.close();
         synchronized (this) {
             writing.clear();
         }
@@ -192,7 +194,7 @@ public final class JdbcSnapshots implements SnapshotStore, RiskSource {
 
     private void delete(long id) throws IOException {
         sql.updateAndCommit(
-                "DELETE FROM raft_snapshot WHERE id = ?", id); // first: there must be none without its state
+                "DELETE FROM raft_snapshot WHERE id = ?", id); // first, so that no snapshot lacks its pieces
         sql.updateAndCommit("DELETE FROM raft_snapshot_piece WHERE id = ?", id);
     }
 
@@ -215,7 +217,7 @@ public final class JdbcSnapshots implements SnapshotStore, RiskSource {
                 deleteUnused();
             }
         } catch (IOException e) {
-            LOG.info("{} will be cleaned up with the next snapshot: {}", database, e.toString());
+            LOG.info("cannot delete unused rows in {}; the next snapshot tries again: {}", database, e.toString());
         }
     }
 

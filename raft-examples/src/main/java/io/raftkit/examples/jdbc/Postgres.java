@@ -36,7 +36,7 @@ public record Postgres(String url, String schema, String store) implements Datab
         Properties defaults = new Properties(); // the URL overrides them
         defaults.setProperty("socketTimeout", "60"); // seconds; otherwise a silent server blocks the store for ever
         Connection connection =
-                DriverManager.getDriver(url).connect(url, defaults); // getConnection's error has the URL
+                DriverManager.getDriver(url).connect(url, defaults); // getConnection's error would reveal the URL
         try (Statement statement = connection.createStatement()) {
             String name = statement.enquoteIdentifier(schema, true);
             statement.execute("SET search_path = " + name);

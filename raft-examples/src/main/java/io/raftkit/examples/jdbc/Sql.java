@@ -160,7 +160,7 @@ final class Sql implements AutoCloseable {
         }
     }
 
-    /** Does not block. */
+    /** Reports a permanent failure or a current outage of the database as a risk. Does not block. */
     List<Risk> risks() {
         String problem = failure != null ? failure : outage;
         return problem == null ? List.of() : List.of(new Risk(Risk.Kind.OTHER, problem));
@@ -169,7 +169,7 @@ final class Sql implements AutoCloseable {
     /** Discards changes that are not committed, and releases the lock. */
     @Override
     public void close() {
-        isOpen = false; // ends a wait for the database, which holds the monitor
+        isOpen = false; // makes a call that is reconnecting give up and release the monitor
         synchronized (this) {
             rollBack(); // some drivers would commit, even half of a change that has failed
             disconnect();
@@ -187,7 +187,8 @@ final class Sql implements AutoCloseable {
             }
             try {
                 return work.run();
-            } catch (SQLException e) { // not passed on as a cause: see describe
+            } catch (SQLException e) {
+                // The exception may quote application data, so it is not attached as a cause. See describe().
                 rollBack();
                 disconnectUnlessValid();
                 boolean isLost = connection == null;
@@ -229,7 +230,8 @@ final class Sql implements AutoCloseable {
             connection = database.connect();
             found = select("SELECT starts FROM " + ownerTable, rows -> rows.next() ? rows.getLong(1) : -1);
             connection().setAutoCommit(false);
-        } catch (SQLException | IOException | RuntimeException e) { // also "in use": the old session may linger
+        } catch (SQLException | IOException | RuntimeException e) {
+            // This includes the error that the store is in use: the lost connection may still hold the lock.
             disconnect();
             String problem = "the connection to " + database + " was lost, and a new one fails: " + e.getMessage();
             if (outage == null) {
@@ -254,7 +256,7 @@ final class Sql implements AutoCloseable {
         }
     }
 
-    /** Returns the new version. */
+    /** Commits the transaction, and returns the version that the owner table now has. */
     private long commitChanges() throws SQLException, IOException {
         isInDoubt = true;
         connection().commit();

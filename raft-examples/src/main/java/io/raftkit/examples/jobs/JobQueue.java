@@ -29,7 +29,9 @@ import java.util.stream.StreamSupport;
 public class JobQueue extends DeclaredStateMachine<Command, Query, Answer, JobQueue.State> {
     private static final int MESSAGES_AT_ONCE = 100;
 
-    /** The keys of the first three maps are ids. */
+    /**
+     * The queue's state. {@code waiting}, {@code running} and {@code outbox} are keyed by job, ticket and message id.
+     */
     public record State(
             long lastId,
             PersistentMap<Long, String> waiting,

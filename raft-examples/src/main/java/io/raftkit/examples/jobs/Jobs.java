@@ -26,10 +26,10 @@ public final class Jobs {
 
     public record Finish(long ticket) implements Command {}
 
-    /** The command of the timer. */
+    /** Proposed by the state machine's timer when a ticket's deadline has passed. Returns the job to the queue. */
     public record Expire(long ticket) implements Command {}
 
-    /** The outside system has all messages up to this id. */
+    /** Confirms that the outside system has stored all messages up to this id, so the outbox can drop them. */
     public record Acknowledge(long upTo) implements Command {}
 
     public enum Query {
@@ -49,7 +49,7 @@ public final class Jobs {
     /** The oldest messages that are not acknowledged. */
     public record Outbox(List<Message> messages) implements Answer {}
 
-    /** How often each job is waiting or running. */
+    /** For each job text, the number of waiting or running jobs with that text. */
     public record Report(Map<String, Integer> jobs) implements Answer {}
 
     /** Later messages have greater ids, also after a restore. */

@@ -14,7 +14,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** A worker misses its deadline. One node, with everything in memory. */
+/** Shows what happens when a worker misses its deadline. Runs one node, with everything in memory. */
 public final class JobsDemo {
     private JobsDemo() {}
 

@@ -45,7 +45,10 @@ public final class OutboxSender implements NodeListener {
         }
     }
 
-    /** Call it periodically, on the thread of {@code executor}. A local query wakes no quiet group. */
+    /**
+     * Sends the outbox if this node is the ready leader and no send is in progress. Call it periodically, on the thread
+     * of {@code executor}. It reads with a local query, so that polling does not wake a quiet (idle) group.
+     */
     public void poll(RaftNode node, Executor executor) {
         if (isReadyLeader && round.isDone()) {
             round = node.query(Jobs.PROTOCOL.queries().encode(Query.OUTBOX), Consistency.LOCAL)
@@ -53,7 +56,7 @@ public final class OutboxSender implements NodeListener {
                     .thenComposeAsync(messages -> deliver(node, messages), executor)
                     .whenComplete((done, failure) -> {
                         if (failure != null) {
-                            LOG.warn("{} will send its outbox again: {}", node.id(), failure.toString());
+                            LOG.warn("{} failed to send its outbox, will retry: {}", node.id(), failure.toString());
                         }
                     });
         }

@@ -62,7 +62,8 @@ final class Attempts {
         Executor delay = CompletableFuture.delayedExecutor(RETRY_DELAY.toNanos(), TimeUnit.NANOSECONDS);
         Attempts attempts = new Attempts(operation, delay);
         long tenth = limit.toNanos() / 10;
-        // handle() completes normally in any case and so cancels the timer, which would keep the objects in memory.
+        // The timer is set on the result of handle(), which never fails. So any outcome cancels the timer, which would
+        // otherwise keep these objects in memory.
         var unused = attempts.outcome
                 .handle((result, failure) -> true)
                 .completeOnTimeout(false, 9 * tenth, TimeUnit.NANOSECONDS)
@@ -97,7 +98,7 @@ final class Attempts {
     private RaftException onExpiry(Supplier<RaftException> expired) {
         CompletableFuture<Bytes> attempt = latest;
         if (attempt != null) {
-            attempt.cancel(false); // a query that still waits is not begun
+            attempt.cancel(false); // keeps a query that is still queued from running
         }
         RaftException refused = refusal.getAndSet(null);
         return refused != null ? refused : expired.get();
@@ -138,7 +139,10 @@ final class Attempts {
         }
     }
 
-    /** A busy state machine must not get more work. */
+    /**
+     * Whether another attempt is safe and useful. It is not if the node has stopped, or if the failure shows that the
+     * node or its state machine is busy, because a retry would add to the load.
+     */
     private static boolean mayRepeat(RaftException failure) {
         return failure.retry() == Retry.SAFE
                 && !(failure instanceof NodeStoppedException)
