@@ -26,7 +26,8 @@ public record AcceptedTokens(Set<String> toRead, Set<String> toWrite, Set<String
         if (!Collections.disjoint(toRead, toWrite)
                 || !Collections.disjoint(toRead, toAdminister)
                 || !Collections.disjoint(toWrite, toAdminister)) {
-            throw new IllegalArgumentException("the tokens must differ");
+            throw new IllegalArgumentException(
+                    "the tokens must differ: a token may be in only one of toRead, toWrite and toAdminister");
         }
     }
 

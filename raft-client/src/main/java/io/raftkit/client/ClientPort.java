@@ -78,7 +78,10 @@ public final class ClientPort implements AutoCloseable {
     /** The event loop that accepts connections and runs the timers, in addition to serving its clients. */
     private final EventLoop loop;
 
-    /** Set by the caller of {@link #drain}, because a loop may read further requests before it runs a task. */
+    /**
+     * Set directly on the thread that calls {@link #drain}. If a task on an event loop set it, that loop could read
+     * further requests first.
+     */
     private final AtomicBoolean isDraining = new AtomicBoolean();
 
     private ClientPort(PortTarget server, ClientPortOptions options, int threads) {
@@ -303,7 +306,8 @@ public final class ClientPort implements AutoCloseable {
     @Override
     public void close() {
         if (connections.get() > 0) {
-            log.guard(this::sendNews); // clients may have to fail over to a newly added member
+            // Send the latest members to the clients, which may have to fail over to a newly added member.
+            log.guard(this::sendNews);
         }
         channels.close().awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
         sockets.group()

@@ -244,8 +244,9 @@ public final class RemoteHosts {
      *
      * @param backups the backup of each group; {@code Backups.groupsIn} in raft-server reads them from a directory
      * @param replicas the number of replicas per group. With 0, a group returns to its former voters, or to the same
-     *     number of hosts if one of them is gone or drained. If there are enough hosts, 0 also gives imported data
-     *     three replicas, and a backup of a recovery's sole survivor the number from before that recovery
+     *     number of hosts if one of them is gone or drained. Two kinds of backup get more replicas with 0, if there are
+     *     enough hosts: imported data gets three, and a backup of the sole survivor of a recovery gets as many as the
+     *     group had before that recovery
      * @throws IOException if a backup cannot be opened
      */
     public HostJob restoreGroups(Map<GroupId, BackupSource> backups, int replicas) throws IOException {

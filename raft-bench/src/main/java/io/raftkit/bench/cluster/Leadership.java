@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The leader, to which all load generators of a measurement send. When requests fail, it finds the next one. */
 public final class Leadership {
-    /** With more changes, the requests fail for another reason. */
+    /** The run fails after this many leader changes, because the requests then probably fail for another reason. */
     private static final int MAX_CHANGES = 20;
 
     private final Callable<Client> election;
@@ -14,7 +14,7 @@ public final class Leadership {
     /**
      * A leader.
      *
-     * @param number of leaders before it
+     * @param number how many leader changes came before this leader
      */
     record Leader(Client client, int number) {}
 

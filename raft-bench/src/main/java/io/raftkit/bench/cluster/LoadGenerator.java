@@ -139,7 +139,8 @@ public abstract sealed class LoadGenerator {
             if (number < count) {
                 client.send(number, new Request(completed));
             } else if (number < concurrent) {
-                new Request(completed).done(null); // fewer requests than places
+                // A dummy completion, because the loop awaits one for each concurrent slot, even an unused one.
+                new Request(completed).done(null);
             }
         }
     }
@@ -191,7 +192,10 @@ public abstract sealed class LoadGenerator {
             }
         }
 
-        /** Starts all concurrent requests. With the next two methods, the caller decides when the loop ends. */
+        /**
+         * Starts all concurrent requests. A caller that decides itself when the loop ends calls this, then
+         * {@link #completeOne} repeatedly, and finally {@link #drain}.
+         */
         public void fill() {
             for (int i = 0; i < concurrent; i++) {
                 sendNow(new Request(completed));

@@ -136,7 +136,10 @@ public final class LocalCluster implements AutoCloseable {
         return launch(Objects.requireNonNull(endpoints.get(id)));
     }
 
-    /** Removes a node from the cluster, and deletes its files. Repeats the request while the node becomes a voter. */
+    /**
+     * Removes a node from the cluster, and deletes its files. Retries the membership change until it succeeds, because
+     * it can collide with the promotion of that node to a voter.
+     */
     public void remove(NodeId id) throws InterruptedException {
         await("the removal of " + id, () -> {
             RaftNode leader = leader();
@@ -151,7 +154,7 @@ public final class LocalCluster implements AutoCloseable {
         ScratchDirectory.delete(directories.apply(id));
     }
 
-    /** If the node's state is in direct buffers, only a garbage collection frees them. */
+    /** Stops a node and collects garbage, because nothing else frees a state that is in direct buffers. */
     private void stop(NodeId id) {
         Objects.requireNonNull(running.remove(id)).close();
         System.gc();
@@ -178,13 +181,16 @@ public final class LocalCluster implements AutoCloseable {
         nodes().forEach(LocalCluster::requireNoFailure);
     }
 
-    /** Without a node, the others would go on, and be measured as if they were the whole cluster. */
+    /**
+     * Throws if the node has failed, or if its log stays hung. Otherwise the remaining nodes would continue, and be
+     * measured as if they were the whole cluster.
+     */
     public static void requireNoFailure(RaftNode node) {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(HUNG_LOG_SECONDS);
         while (node.health().cause() == NodeHealth.Cause.LOG_DISK_HUNG) {
             if (System.nanoTime() - end > 0) {
                 throw new IllegalStateException(
-                        "the log of " + node.id() + " completes no write, so there is no valid result");
+                        "the log of " + node.id() + " hangs in a disk write, so there is no valid result");
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
         }
@@ -214,19 +220,22 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** What a {@link LoadGenerator} sends to: a client of each leader, as soon as that has committed {@code probe}. */
+    /**
+     * Creates the {@link Leadership} for a {@link LoadGenerator}. Whenever it needs a leader, it waits until one has
+     * committed {@code probe}, and then gets a client for that node from {@code clients}.
+     */
     public Leadership leadership(Bytes probe, Function<RaftNode, Client> clients) throws Exception {
         Callable<Client> election =
                 () -> clients.apply(ask(leader -> leader.propose(probe).thenApply(result -> leader)));
         return new Leadership(election.call(), election);
     }
 
-    /** The same for writes of one command. */
+    /** Like {@link #leadership}, with clients that always propose this command. */
     public Leadership writes(Bytes command) throws Exception {
         return writes(number -> command);
     }
 
-    /** The same for writes of the command with each number. */
+    /** Like {@link #leadership}, with clients that get the command for each request number from {@code commands}. */
     public Leadership writes(LongFunction<Bytes> commands) throws Exception {
         return leadership(commands.apply(0), leader -> Client.of(number -> leader.propose(commands.apply(number))));
     }

@@ -6,7 +6,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Reports where the thread that has created it is, again and again until it is closed. An adapter may hang there. */
+/**
+ * Periodically reports the stack trace of the thread that created it, until it is closed. This shows where an adapter
+ * hangs while a node starts.
+ */
 final class StartWatch {
     private final Thread starting = Thread.currentThread();
     private final Executor later;

@@ -95,7 +95,7 @@ final class BenchmarkRun {
     static void requireGroups(RaftLibrary library) {
         if (!library.hasGroups()) {
             throw new UsageException(library.name() + " cannot be measured with --groups: only raftkit with its"
-                    + " shipped adapters, and jraft, have groups here");
+                    + " shipped adapters, and jraft, support this option");
         }
     }
 

@@ -19,7 +19,10 @@ public final class CostProfiler implements InternalProfiler {
     public static final String CPU = "cpuTime";
     public static final String OTHERS = "otherProcesses";
 
-    /** The kernel counts in ticks of 10 ms, so shorter iterations are judged together. */
+    /**
+     * The shortest period over which the load of other processes is measured. The kernel counts processor time in ticks
+     * of 10 ms, so shorter iterations are combined.
+     */
     private static final long MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private ProcessCosts atBegin = ProcessCosts.now(Setup.PLAIN);
@@ -48,7 +51,8 @@ public final class CostProfiler implements InternalProfiler {
         ProcessCosts costs = now.since(judged);
         if (costs.nanos() >= MIN_NANOS && costs.machineCpuNanos() >= 0) {
             results.add(new ScalarResult(OTHERS, costs.judgeOtherLoad(), "% of a core", AggregationPolicy.MAX));
-            judged = ProcessCosts.now(Setup.PLAIN); // judging may take a second
+            // The next period starts only now, because judgeOtherLoad() may take a second.
+            judged = ProcessCosts.now(Setup.PLAIN);
         }
         return results;
     }

@@ -112,7 +112,10 @@ public final class GroupsCommand implements Callable<Integer> {
         row.add(figure);
     }
 
-    /** That of the busiest host, and the part of its compilers, which go on for minutes in an idle process. */
+    /**
+     * Measures the processor time of the busiest host, in percent of a core. The part that its JIT compilers use
+     * follows in parentheses, because they keep working for minutes in an idle process.
+     */
     private String cpuPercent(HostProcesses hosts) throws IOException, InterruptedException {
         List<Usage> before = new ArrayList<>();
         long begin = System.nanoTime();

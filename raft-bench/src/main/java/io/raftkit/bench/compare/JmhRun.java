@@ -150,7 +150,9 @@ public final class JmhRun {
                 case "memory" -> List.of("memory", "memory", "memory");
                 case "netty-mapdb" -> List.of("mapdb", "file", "netty");
                 case "netty-tls-mapdb" -> List.of("mapdb", "file", "netty-tls");
-                default -> throw new UsageException("unknown ports " + ports + "; use log, snapshots and transport");
+                default ->
+                    throw new UsageException("the former parameter ports has no value " + ports
+                            + "; use the parameters log, snapshots and transport instead");
             };
             ChainedOptionsBuilder run = options(line);
             for (int i = 0; i < names.size(); i++) {

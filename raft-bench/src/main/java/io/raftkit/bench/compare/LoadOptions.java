@@ -95,14 +95,14 @@ final class LoadOptions {
         return new Scenario("", "write", 3, 1, 0, 0, 256, keys, warmUp.toMillis(), window.toMillis(), setup(0));
     }
 
-    /** What each JVM measures of the points of one workload. */
+    /** Divides the points (the scenarios to measure) of one workload among JVMs. Returns one list per JVM. */
     List<List<Scenario>> byJvm(List<Scenario> points) {
         return jvmFor == JvmFor.POINT
                 ? points.stream().map(point -> inWindows(List.of(point))).toList()
                 : List.of(inWindows(points));
     }
 
-    /** The points in turns, once for each window. */
+    /** Repeats the whole list of points once for each measurement window, so that the points alternate. */
     List<Scenario> inWindows(List<Scenario> points) {
         return Collections.nCopies(windows, points).stream()
                 .flatMap(List::stream)

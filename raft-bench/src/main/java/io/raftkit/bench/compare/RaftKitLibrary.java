@@ -101,7 +101,7 @@ public class RaftKitLibrary implements RaftLibrary {
         return new Server(started.node(), started::close, adapters.state(), member.reads());
     }
 
-    /** The variants differ in the settings of a standalone node. */
+    /** False for subclasses, because their settings apply only to a standalone node. */
     @Override
     public boolean hasGroups() {
         return getClass() == RaftKitLibrary.class;
@@ -213,7 +213,10 @@ public class RaftKitLibrary implements RaftLibrary {
             };
         }
 
-        /** For lease reads, the leader first adds the lease to the configuration, and counts as leader from then on. */
+        /**
+         * Whether this node leads and is ready. For lease reads, a leader first adds the lease to the configuration,
+         * and this method returns false until the configuration has it.
+         */
         @Override
         public boolean isLeader() {
             NodeStatus status = node.status();

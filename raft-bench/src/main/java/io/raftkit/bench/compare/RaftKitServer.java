@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * RaftKit as the tutorial runs it: a whole server with default settings, a client port, HTTP and metrics. Each remote
- * client has a session. In the leader's process, records have one too, and bytes are proposed without.
+ * client has a session. Within the leader's process, typed commands (JSON or protobuf) also use a session, but plain
+ * bytes are proposed without one.
  *
  * <p>It uses only the API of 0.3.0, so that it can measure that release.
  */

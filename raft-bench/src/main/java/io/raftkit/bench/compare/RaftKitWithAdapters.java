@@ -69,10 +69,12 @@ final class RaftKitWithAdapters extends RaftKitLibrary {
             AdapterKind kind = Arrays.stream(AdapterKind.values())
                     .filter(each -> part.startsWith(each + "="))
                     .findFirst()
-                    .orElseThrow(() -> new UsageException(part + " sets none of " + List.of(AdapterKind.values())));
+                    .orElseThrow(() -> new UsageException(
+                            part + " is not KIND=ADAPTER, where KIND is one of " + List.of(AdapterKind.values())));
             String adapter = part.substring(part.indexOf('=') + 1);
             if (kind == AdapterKind.TRANSPORT && Set.of("memory", "netty-tls").contains(adapter)) {
-                throw new UsageException("only JMH takes the transport " + adapter + "; for TLS, compare has --tls");
+                throw new UsageException("only the JMH benchmarks support the transport " + adapter
+                        + "; to measure TLS with compare, use --tls");
             }
             UsageException.ifInvalid(() -> kind.factory(adapter));
             chosen.put(kind, adapter);

@@ -34,7 +34,10 @@ record RecordStore<C>(
                 JsonCodec.of(RecordCommand.class), RecordCommand.Put::new, RecordCommand::key, RecordCommand::value);
     }
 
-    /** Borrows a generated message of a number and a string, so that this module needs no protoc. */
+    /**
+     * A store with protobuf commands. It reuses {@code RequestIdV1}, an existing generated message with a number and a
+     * string, so that this module needs no protoc.
+     */
     static RecordStore<RequestIdV1> protobuf() {
         return new RecordStore<>(
                 ProtobufCodec.of(RequestIdV1.getDefaultInstance()),
@@ -87,7 +90,10 @@ record RecordStore<C>(
                 });
     }
 
-    /** The value has a letter for each byte, so that its size is the same in all formats. */
+    /**
+     * Converts a binary command to a typed one. Each byte of the value becomes one letter, so that the value has the
+     * same size in all formats.
+     */
     private C typed(byte[] command) {
         byte[] letters = new byte[command.length - Long.BYTES];
         for (int i = 0; i < letters.length; i++) {

@@ -2,7 +2,10 @@ package io.raftkit.bench.compare;
 
 /** A contender whose servers take requests from clients over TCP, for {@code --clients}. */
 public interface RemoteLibrary extends RaftLibrary {
-    /** The name of the contender that replicates nothing, and so is a limit and no rival. */
+    /**
+     * The name of the contender that only echoes commands. It replicates nothing, and shows the upper limit of
+     * throughput.
+     */
     String ECHO = "echo";
 
     /** Starts one server, which listens for clients at {@code clientPort}. */

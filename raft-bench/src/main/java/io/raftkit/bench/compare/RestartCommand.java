@@ -27,10 +27,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * The command {@code restart}: what clients notice of one server that has not compiled its code yet.
+ * The command {@code restart}: measures how a restarted server, whose code the JIT has not compiled yet, affects
+ * clients.
  *
- * <p>A warm follower has not run the code of a leader either, so a transfer to one is the control. Leadership then
- * returns, so that the restarts happen beside a warm leader.
+ * <p>A follower that has warmed up has not run the leader's code either, so a leadership transfer to such a follower
+ * serves as the baseline. Leadership then returns to the first leader, so that the restarts happen under a leader that
+ * has warmed up.
  */
 @Command(
         name = "restart",
@@ -130,7 +132,10 @@ public final class RestartCommand implements Callable<Integer> {
         });
     }
 
-    /** Waits until the target has applied the log, because it would hand leadership back. */
+    /**
+     * Transfers leadership to a server. First waits until that server has applied the committed entries, because it
+     * would otherwise transfer leadership back.
+     */
     private int transferTo(int server) throws Exception {
         try (RaftClient client = connect()) {
             while (!hasCaughtUp(client, server)
@@ -164,7 +169,8 @@ public final class RestartCommand implements Callable<Integer> {
             running.cancel(true);
         }
         if (running.isCancelled()) {
-            throw new IllegalStateException("not reached within " + EVENT_MILLIS + " ms: " + name);
+            throw new IllegalStateException(
+                    "the cluster has not reached this state within " + EVENT_MILLIS + " ms: " + name);
         }
         int leader = running.get();
         double took = (System.nanoTime() - begin) / 1e9;

@@ -5,7 +5,7 @@ public interface RunningServer extends AutoCloseable {
     /** Whether this server believes that it is the leader, and is ready for requests. */
     boolean isLeader();
 
-    /** Throws if this server is known to take no part any more, so that the others must not be measured. */
+    /** Throws if this server is known to have failed. A measurement of the remaining servers would be invalid. */
     default void requireNoFailure() {}
 
     /** Stops the server. */

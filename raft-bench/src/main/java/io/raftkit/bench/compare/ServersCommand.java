@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class ServersCommand implements Callable<Integer> {
-    /** etcd compiles nothing at run time, and gets this fraction of the warm-up. */
+    /** The warm-up time is divided by this for etcd, which compiles nothing at run time. */
     private static final int WARM_UP_RATIO = 10;
 
     private static final double NANOS_PER_SECOND = 1e9;
@@ -71,7 +71,9 @@ public final class ServersCommand implements Callable<Integer> {
     private record Result(double perSecond, double p50, double p99, double processorMicros) {}
 
     private record Contender(String name, ServerProcesses servers, ConnectionLoad load) {
-        /** Prints the rates meanwhile, which show whether the time was enough. */
+        /**
+         * Warms up the servers, and prints their throughput meanwhile, which shows whether the warm-up is long enough.
+         */
         void warmUp(Duration time, Duration window) throws IOException {
             for (Duration done = Duration.ZERO; done.compareTo(time) < 0; done = done.plus(window.multipliedBy(2))) {
                 System.out.printf(

@@ -155,7 +155,10 @@ public interface AppendTarget extends AutoCloseable {
             task.run();
         }
 
-        /** Does nothing: the store would look for space on a full disk, or verify old segments after it was opened. */
+        /**
+         * Drops delayed tasks. The store uses them only for background work that the benchmark does not need: looking
+         * for space on a full disk, and verifying old segments after it was opened.
+         */
         @Override
         public void schedule(long delayNanos, Runnable task) {}
 

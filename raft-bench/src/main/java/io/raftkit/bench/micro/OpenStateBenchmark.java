@@ -19,7 +19,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Opens a state on disk, and reads one pair. In a new process, loading MapDB's classes comes to that. */
+/** Opens a state on disk, and reads one pair. A new process also needs time to load MapDB's classes. */
 @State(Scope.Benchmark)
 @Fork(1)
 @Warmup(iterations = 2)

@@ -50,7 +50,10 @@ public class TransportBenchmark extends DiskSuite {
         link = closing(Link.open(line, entries, directory));
     }
 
-    /** Messages and bytes that have arrived. Calls are no measure: one sends fewer messages if they are long. */
+    /**
+     * Counts the messages and bytes that have arrived. JMH's own count of calls is not comparable, because a call sends
+     * fewer messages if they are long.
+     */
     @State(Scope.Thread)
     @AuxCounters(AuxCounters.Type.OPERATIONS)
     public static class Arrived {

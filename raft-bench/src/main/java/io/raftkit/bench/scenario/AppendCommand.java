@@ -26,7 +26,9 @@ public final class AppendCommand implements Callable<Integer> {
     private static final int[] SIZES = {256, 1024};
     private static final int WARM_UP_ROUNDS = 50;
 
-    /** Until the JIT compiler has compiled most of the code. Otherwise, the first results would be too slow. */
+    /**
+     * Warm-up rounds, in which the JIT compiles most of the code. Without them, the first results would be too slow.
+     */
     private static final int COMPILATION_ROUNDS = 1000;
 
     @Mixin

@@ -115,7 +115,10 @@ public final class CatchUpCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** Hides the size of the state. Otherwise the log would have to grow as large before a node needs a snapshot. */
+    /**
+     * Opens a state that reports a size of 0. Otherwise the log would have to grow as large as the state before a new
+     * node needs a snapshot.
+     */
     private static StateMachine withShortLog(Path directory) {
         return new PairsOnDisk(directory) {
             @Override
@@ -132,7 +135,8 @@ public final class CatchUpCommand implements Callable<Integer> {
         Histogram before = writeFor("before");
         long term = cluster.leader().status().term();
         RaftNode joiner = cluster.join();
-        due = System.nanoTime(); // this thread has started the node meanwhile
+        // Reset the schedule: this thread could not send writes while it started the node.
+        due = System.nanoTime();
         Histogram during = writeUntil("snapshot is written", () -> traffic.receivedBytes() > 0);
         during.add(writeUntil("snapshot is sent", () -> joiner.status().snapshotIndex() > 0));
         during.add(writeUntil("snapshot is restored", () -> joiner.status().lastApplied() > 0));

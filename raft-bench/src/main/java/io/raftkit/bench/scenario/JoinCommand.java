@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
  */
 @Command(name = "join", description = "Compares the start of a new member on RocksDB with a copy of the files.")
 public final class JoinCommand implements Callable<Integer> {
-    /** Longer than the leader keeps its log for the last snapshot. */
+    /** A wait that is longer than the time for which the leader keeps the entries after its last snapshot. */
     private static final long SETTLE_SECONDS = 6;
 
     private static final int CHANGED_MIB = 64;
@@ -118,7 +118,10 @@ public final class JoinCommand implements Callable<Integer> {
         cluster.ask(leader -> leader.propose(command));
     }
 
-    /** Overwrites a part of the state until the log begins after the last snapshot. */
+    /**
+     * Overwrites a part of the state until the log is compacted beyond the last snapshot, so that the next member needs
+     * a new snapshot.
+     */
     private void outdateSnapshot(LocalCluster cluster) throws Exception {
         long last = 0;
         if (traffic.sentBytes() > 0) {

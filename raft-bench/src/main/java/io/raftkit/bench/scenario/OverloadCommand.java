@@ -38,7 +38,7 @@ public final class OverloadCommand implements Callable<Integer> {
     private static final double MIN_WRITE_RATIO = 0.9;
     private static final double MAX_RECOVERY_SECONDS = 5;
 
-    /** A normal cluster opens a session, writes and reads within this time. */
+    /** The cluster counts as responsive if it opens a session, writes and reads within this time. */
     private static final long NORMAL_MILLIS = 500;
 
     private enum Part {

@@ -9,7 +9,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Pairs of 1 KiB whose keys are the numbers from 0 on. A command is a key and the values from there on. */
+/**
+ * Pairs of 1 KiB whose keys are the numbers from 0 on. A command consists of a first key, and the values for that key
+ * and the following ones.
+ */
 final class PairsOnRocksDb extends RocksDbStateMachine {
     static final int PAIRS_PER_MIB = 1024;
     private static final int VALUE_BYTES = 1000;
@@ -20,7 +23,7 @@ final class PairsOnRocksDb extends RocksDbStateMachine {
         super(RocksDbState.open(directory));
     }
 
-    /** Returns the interface, so that callers load without RocksDB. */
+    /** Opens the state. The return type is the interface, so that calling classes can be loaded without RocksDB. */
     static StateMachine open(Path directory) {
         return new PairsOnRocksDb(directory);
     }
@@ -50,7 +53,10 @@ final class PairsOnRocksDb extends RocksDbStateMachine {
         return pairs.get(key).orElse(Bytes.EMPTY);
     }
 
-    /** Hides the size of the state. Otherwise the log would have to grow as large before a node needs a snapshot. */
+    /**
+     * Reports a size of 0. Otherwise the log would have to grow as large as the state before a new node needs a
+     * snapshot.
+     */
     @Override
     public long sizeBytes() {
         return 0;

@@ -7,7 +7,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** Has no state. A request may name a time that it takes, without using a core; any other takes none. */
+/** A state machine without state. A request from {@link #taking} sleeps for the given time; others return at once. */
 final class SleepingStateMachine implements StateMachine {
     private static final int REQUEST_BYTES = Integer.BYTES + 1;
 

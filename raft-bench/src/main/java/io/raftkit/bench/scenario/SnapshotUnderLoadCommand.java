@@ -165,7 +165,8 @@ public final class SnapshotUnderLoadCommand implements Callable<Integer> {
         print("writing the snapshot", taken.sizeBytes() / seconds(begun) / MIB, "MiB/s");
         long joinedAt = System.nanoTime();
         RaftNode joiner = cluster.join();
-        double paused = seconds(joinedAt); // this thread has started the node, and sent nothing
+        // This thread sent no writes while it started the node.
+        double paused = seconds(joinedAt);
         during.add(writeUntil(load, () -> traffic.receivedBytes() >= taken.sizeBytes()));
         print("transfer", taken.sizeBytes() / seconds(traffic.receivingSince()) / MIB, "MiB/s");
         during.add(writeUntil(load, () -> joiner.status().lastApplied() > taken.index()));

@@ -36,7 +36,10 @@ public final class StateCommand implements Callable<Integer> {
     private static final int CONCURRENT = 64;
     private static final int ROUNDS = 3;
 
-    /** Until the last changes of a turn are committed, which would slow down the other cluster. */
+    /**
+     * The pause after a turn. It lets the state on disk commit its last changes, which would otherwise slow down the
+     * other cluster.
+     */
     private static final int COMMIT_SECONDS = 5;
 
     private static final RaftConfig NO_SNAPSHOTS = RaftConfig.builder()

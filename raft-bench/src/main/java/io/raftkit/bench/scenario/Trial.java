@@ -2,7 +2,7 @@ package io.raftkit.bench.scenario;
 
 import picocli.CommandLine.Option;
 
-/** The option that shortens the parts of a command that its parameters do not size. */
+/** The option {@code --brief}, which shortens the warm-up and other parts of a command that have a fixed length. */
 final class Trial {
     @Option(
             names = "--brief",

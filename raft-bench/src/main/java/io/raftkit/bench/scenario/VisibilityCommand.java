@@ -16,8 +16,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /**
- * Measures the latency of a write in a quiet cluster, beside the time from its start until every node has answered a
- * read that contains it. The reads name the write's index, so they send no message that could carry the commit.
+ * Measures the latency of a write in an otherwise idle cluster, and the time from the write's start until every node
+ * has answered a read that reflects it. Each read waits locally for the write's index, so it sends no message that
+ * could bring the commit index to a follower sooner.
  */
 @Command(name = "visibility", description = "Measures the time until all nodes answer with a write.")
 public final class VisibilityCommand implements Callable<Integer> {

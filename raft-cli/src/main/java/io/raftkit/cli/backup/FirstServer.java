@@ -58,7 +58,8 @@ final class FirstServer {
     int restore(Path file) throws IOException {
         List<Endpoint> all = firstMembers();
         Endpoint self = among(GroupId.DEFAULT, all).self(); // checks the options before anything is written
-        ServerDirectory.openForImport(data).close(); // if the file cannot be read, no server must start here
+        // Marks the directory as an unfinished import first, so that no server starts in it if the file cannot be read.
+        ServerDirectory.openForImport(data).close();
         Snapshot backup = SnapshotArchive.describe(file);
         GroupId name = group == null ? Backups.groupOf(file) : group;
         Snapshot first = SnapshotWork.withProgress(

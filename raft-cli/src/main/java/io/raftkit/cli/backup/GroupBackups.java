@@ -97,7 +97,8 @@ final class GroupBackups {
         if (!group.cluster().equals(ClusterId.NONE) && !sender.equals(group.cluster())) {
             backup.close();
             throw new IOException(
-                    "cluster " + sender + " has answered instead of " + group.cluster() + ": see 'raftkit status'");
+                    "the backup came from cluster " + sender + " instead of " + group.cluster()
+                            + ", and was not saved: see 'raftkit status'");
         }
         return backup;
     }

@@ -113,7 +113,8 @@ final class History {
             requireUsable(onDisk.index(), onDisk.state());
             return Optional.of(onDisk);
         }
-        if (backup == null) { // reports foreign or moved snapshots as the cause
+        // If the snapshots were moved or belong to another node or cluster, report that instead of the error below.
+        if (backup == null) {
             stored.assess(StoredFiles.unreadState(state)).tolerateOnly(Finding.CORRUPT, Finding.GAP, Finding.DIVERGED);
         }
         String reach = Stream.of(earliest, onDisk)
@@ -127,7 +128,10 @@ final class History {
                 + " after that entry with --from, try the directory of another member, or restore a backup");
     }
 
-    /** Corrupt snapshots do not matter, because they were skipped. */
+    /**
+     * Fails unless a node could start from the stores up to this entry. Tolerates corrupt snapshots, because
+     * {@link #startFor} has skipped them.
+     */
     private void requireUsable(long index, StoreDescription.State onDisk) throws IOException {
         stored.assessUpTo(index, onDisk).tolerateOnly(Finding.CORRUPT);
     }

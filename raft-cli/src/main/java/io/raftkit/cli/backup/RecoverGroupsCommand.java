@@ -54,8 +54,8 @@ public final class RecoverGroupsCommand implements Callable<Integer> {
         try (HostsAccess hosts = servers.hosts()) {
             if (!isConfirmed && !job.isPlan()) {
                 job.printPlan(servers, hosts.forJobs(), goal);
-                throw new IOException("silence does not prove that a host is lost: make sure that none of " + lost
-                        + " runs or starts again, and add --yes");
+                throw new IOException("nothing was changed, because an unresponsive host may still be running: make"
+                        + " sure that none of " + lost + " runs or starts again, and add --yes");
             }
             job.run(servers, hosts.forJobs(), goal, "all groups that had lost their majority are recovered");
         }

@@ -67,7 +67,8 @@ final class RecoverUntil {
         Path target = into;
         if (isConfirmed && target == null) {
             throw new BadInputException(
-                    "--until leaves " + source.data() + " as it is: name a new directory with --into");
+                    "--until leaves " + source.data() + " unchanged, and writes the recovered data elsewhere: name a"
+                            + " new directory with --into");
         }
         List<String> lines = new ArrayList<>();
         Consumer<String> recorded = out.andThen(lines::add);
@@ -111,7 +112,8 @@ final class RecoverUntil {
         RewindPoint cut = new RewindPoint(until);
         History history = new History(source.data(), source.group(), source.state(), out);
         if (into != null && history.contains(into)) {
-            throw new BadInputException("--into " + into + " is within the stores to recover: name another directory");
+            throw new BadInputException(
+                    "--into " + into + " is inside a directory that the recovery reads: name another directory");
         }
         history.entries().forEach(cut::add);
         LogReport log = history.entries().report();

@@ -119,7 +119,7 @@ public final class StoredFiles {
                     .orElse(Incarnation.UNKNOWN);
         }
 
-        /** The list already leaves out corrupt files. */
+        /** Returns {@code latest}, because the list of snapshots already leaves out corrupt files. */
         @Override
         public Snapshot newestIntact(Snapshot latest) {
             return latest;

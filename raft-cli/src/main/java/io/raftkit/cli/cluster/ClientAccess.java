@@ -230,7 +230,9 @@ final class ClientAccess implements ClusterAccess {
         try (SnapshotStream taken = get(administration.backup(first()))) {
             return Optional.of(taken.snapshot());
         } catch (IOException e) {
-            if (e.getCause() instanceof InvalidRequestException) { // old release, or no permission (see takeSnapshot)
+            // The server runs an old release, or refuses this client. The caller then falls back to takeSnapshot(),
+            // which reports a missing permission.
+            if (e.getCause() instanceof InvalidRequestException) {
                 return Optional.empty();
             }
             throw e;

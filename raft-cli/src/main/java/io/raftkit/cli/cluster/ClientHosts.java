@@ -107,7 +107,7 @@ final class ClientHosts implements HostsAccess {
         List<Endpoint> members = resolve(hosts);
         List<NodeId> ids = members.stream().map(Endpoint::id).sorted().toList();
         for (NodeId id : ids) {
-            running(id); // before anything is created
+            running(id); // fails if a host has not answered, before anything is created
         }
         Deployment deployment = new Deployment(known());
         NodeId home =

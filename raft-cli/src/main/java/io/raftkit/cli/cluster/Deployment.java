@@ -70,7 +70,7 @@ public final class Deployment {
                         + note().map(text -> ". " + text).orElse("")));
     }
 
-    /** The group of this name that has a replica on the host, or else the only one. */
+    /** The cluster of this name that has a replica on the host. If there is none, the only cluster of this name. */
     SurveyedGroup group(GroupId name, NodeId host) throws IOException {
         Optional<SurveyedGroup> own = findOn(host, name);
         return own.isPresent() ? own.get() : group(name);

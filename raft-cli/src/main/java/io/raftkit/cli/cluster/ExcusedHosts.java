@@ -8,7 +8,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The option that lets a command go on without some hosts. */
+/** The option that lets a command proceed although some hosts do not answer. */
 public class ExcusedHosts {
     @Option(
             names = "--without",

@@ -160,7 +160,8 @@ public final class GroupCommand {
                 group.hosts().stream().filter(id -> !id.equals(host)).toList();
         if (known.isEmpty()) {
             throw new IOException(
-                    "only " + host + " has a replica of group " + group.name() + ": there is none to join");
+                    "only " + host + " has a replica of group " + group.name()
+                            + ": there is no other member through which it could join");
         }
         return known;
     }

@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The jobs for hosts that come and go. */
+/** The commands that replace, fill, clean and drain hosts. Each runs a job. */
 @Command(
         name = "host",
         description = {

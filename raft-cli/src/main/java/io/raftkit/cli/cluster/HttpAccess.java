@@ -207,7 +207,10 @@ final class HttpAccess implements ClusterAccess {
         return Members.parse(get("/members"));
     }
 
-    /** The commit index is read first: an entry that is not committed yet may be replaced meanwhile. */
+    /**
+     * Reads the commit index before the members. In the opposite order, an uncommitted configuration could be replaced
+     * between the two requests, and then be mistaken for committed.
+     */
     @Override
     public Optional<Members> committedMembers() throws IOException {
         long committed = get("/status").path("commitIndex").asLong();
@@ -233,7 +236,10 @@ final class HttpAccess implements ClusterAccess {
         throw new IOException(server + " is not a RaftKit server");
     }
 
-    /** Servers on other machines cannot be asked if their HTTP is on loopback, which is the default. */
+    /**
+     * The view of another server, requested through this one. If that server has no reachable HTTP address, the view
+     * shows only whether this server is connected to it. That is common, because HTTP listens on loopback by default.
+     */
     private ServerView other(String id, String self, ServerView own) {
         try {
             return view(id);
@@ -368,7 +374,7 @@ final class HttpAccess implements ClusterAccess {
                 try {
                     int length = body.readInt();
                     if (length < 0 || length > BackupSender.MAX_PIECE_BYTES) {
-                        throw new IOException("it is not a backup");
+                        throw new IOException("the response is not a backup");
                     }
                     byte[] piece = new byte[length];
                     body.readFully(piece);

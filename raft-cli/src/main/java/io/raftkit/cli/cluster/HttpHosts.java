@@ -177,7 +177,8 @@ final class HttpHosts implements HostsAccess {
         new Deployment(survey()).requireUnique(group);
         for (HttpAccess server : servers().values()) {
             if (row(server, group).isPresent()) {
-                server.of(group).complete("PUT", "", body("members", members)); // this host can detect a conflict
+                // This host already has the group, so it can detect that the requested members differ.
+                server.of(group).complete("PUT", "", body("members", members));
                 return;
             }
         }
@@ -202,7 +203,7 @@ final class HttpHosts implements HostsAccess {
     @Override
     public void remove(SurveyedGroup group) throws IOException {
         for (NodeId host : group.hosts()) {
-            server(host); // before anything is deleted
+            server(host); // fails if a host cannot be reached, before anything is deleted
         }
         for (NodeId host : group.hosts()) {
             if (row(server(host), group.name()).isPresent()) {

@@ -61,7 +61,7 @@ final class HttpLink {
         return client;
     }
 
-    /** The certificate at this address must name the node, and need not name the machine. */
+    /** Makes HTTPS check the certificate at this address against the node's id instead of the machine's name. */
     void expect(NodeId node, String server) throws IOException {
         if (trust != null) {
             URI uri = uri(server, "");
@@ -77,7 +77,7 @@ final class HttpLink {
                 return uri;
             }
         } catch (IllegalArgumentException e) {
-            // The same error as below.
+            // Reported below, like any other malformed address.
         }
         throw new IOException("--server " + server + ": expected host:port, or https://host:port");
     }

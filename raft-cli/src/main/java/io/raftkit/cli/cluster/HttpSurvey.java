@@ -113,7 +113,7 @@ final class HttpSurvey {
         return addresses;
     }
 
-    /** The hosts that were not asked, and are not known to be down. */
+    /** The hosts that were not asked because they have no usable HTTP port. They are not known to be down. */
     List<NodeId> withoutHttp() {
         return problems.keySet().stream()
                 .filter(id -> NO_HTTP.equals(problems.get(id)))

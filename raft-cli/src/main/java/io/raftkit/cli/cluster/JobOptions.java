@@ -65,7 +65,7 @@ public final class JobOptions {
         await(new Job(hosts.forJobs(), goal).run(on::progress));
     }
 
-    /** Fails after printing if the job could not be completed. */
+    /** Prints the job's plan without running it. Then fails if the plan has obstacles that would stop the job. */
     public void printPlan(ServerOptions on, Hosts hosts, Goal goal) throws IOException {
         Plan plan = await(new Job(hosts, goal, absent.ids()).plan());
         List<String> tasks = plan.tasks().stream().map(Task::toString).toList();

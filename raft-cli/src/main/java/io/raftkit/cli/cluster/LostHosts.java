@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that decide whether a survey has found all groups. */
+/** The options for checking that a survey (a query of all reachable hosts) has not missed any group. */
 public final class LostHosts extends ExcusedHosts {
     private static final int MAX_NAMES = 10;
 

@@ -27,7 +27,7 @@ final class MixedClusters {
                 .or(() -> REFUSAL.matcher(server.reason()).results().findFirst().map(found -> found.group(1)));
     }
 
-    /** The problem of servers that name more than one cluster. */
+    /** Describes the problem if the servers report different cluster ids; otherwise empty. */
     static Optional<String> among(Map<String, ServerView> servers) {
         Map<String, List<String>> byCluster = new LinkedHashMap<>();
         servers.forEach((id, server) -> clusterOf(server)
@@ -39,7 +39,10 @@ final class MixedClusters {
                 .toList());
     }
 
-    /** Hosts before 0.4.0 tell no cluster, so this looks for leaders without a common member. */
+    /**
+     * Describes the problem if a group has leaders whose members do not overlap; otherwise empty. Compares members
+     * because hosts before 0.4.0 report no cluster id.
+     */
     static Optional<String> in(SurveyedGroup group) {
         List<List<NodeId>> clusters = new ArrayList<>();
         for (ReplicaFacts replica : group.replicas().values()) {

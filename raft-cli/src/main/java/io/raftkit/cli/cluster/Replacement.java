@@ -28,7 +28,7 @@ final class Replacement {
     /** A healthy learner that is not promoted within this many polls is a spare: promotion takes a few heartbeats. */
     private static final int POLLS_TO_SEE_SPARE = 5;
 
-    /** A node that runs connects within about a second. */
+    /** After this many polls, warns that the new node has not connected. A running node needs about a second. */
     private static final int POLLS_TO_CONNECT = 4;
 
     private static final Set<FailureCode> PASSING =
@@ -132,7 +132,8 @@ final class Replacement {
         } catch (IOException e) {
             String present =
                     cluster.members().find(member.id()).orElseThrow(() -> e).address();
-            if (!MemberChanges.isSameAddress(present, member.address())) { // otherwise, it has joined by itself
+            // If the address is the same, the node has joined by itself, and the failure does not matter.
+            if (!MemberChanges.isSameAddress(present, member.address())) {
                 throw refusal("node " + member.id() + " is already a member, at " + present);
             }
         }
@@ -154,7 +155,8 @@ final class Replacement {
     private void exchange() throws IOException, InterruptedException {
         String waiting = "waiting until node " + member.id() + " votes";
         say(waiting);
-        boolean wasMember = false; // the server may lag behind the leader
+        // The server may lag behind the leader, so a missing new member is an error only after it was listed once.
+        boolean wasMember = false;
         boolean takesSteps = true;
         int pollsAsSpare = 0;
         int polls = 0;
@@ -201,9 +203,10 @@ final class Replacement {
             if (code == FailureCode.UNSUPPORTED) {
                 return false;
             }
+            // NO_MEMBER is no failure if the new member is listed: the previous step has just removed the old one.
             if (code != FailureCode.NO_MEMBER
                     || cluster.members().find(member.id()).isEmpty()) {
-                tolerate(e); // otherwise, the step before has just removed the old member
+                tolerate(e);
             }
         }
         return true;
@@ -225,7 +228,10 @@ final class Replacement {
         }
     }
 
-    /** The leader may also re-add the member by itself, before this command or during it. */
+    /**
+     * Re-adds the old member after it has lost its data. Also returns if the member is healthy, because the leader may
+     * re-add it by itself, before or during this command.
+     */
     private void readmit() throws IOException, InterruptedException {
         int pollsInDoubt = 0;
         while (true) {
@@ -245,7 +251,8 @@ final class Replacement {
             pollsInDoubt = runs(old, servers) ? pollsInDoubt + 1 : 0;
             if (pollsInDoubt > POLLS_TO_SEE_LOSS) {
                 throw new IOException(
-                        "node " + old + " runs, and has its data or was re-added before: see 'raftkit status'");
+                        "node " + old + " runs, but could not be re-added: it still has its data, or was"
+                                + " re-added before. See 'raftkit status'");
             }
             pause(waiting);
         }
@@ -259,7 +266,8 @@ final class Replacement {
         Members now;
         int pollsAsSpare = 0;
         do {
-            pause("waiting until node " + old + " has caught up"); // first, because the server may lag
+            // Pause before the first check, because the server may not know of the readmission yet.
+            pause("waiting until node " + old + " has caught up");
             now = committed();
             pollsAsSpare = serves(old, cluster.servers()) ? pollsAsSpare + 1 : 0;
         } while (now.find(old).filter(found -> !found.isVoter()).isPresent()

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Risks in {@code status}. Like {@link VersionSummary}, it adds no line or column. */
+/**
+ * Formats risks for {@code status}. Like {@link VersionSummary}, it adds no line or column, because scripts parse the
+ * table.
+ */
 final class RiskSummary {
 
     private RiskSummary() {}

@@ -35,7 +35,10 @@ public record ServerView(
         List<String> connected,
         @Nullable String seenBy,
         @Nullable Details details) {
-    /** Servers of earlier releases leave out the parts that can be null. {@code members} come only over HTTP. */
+    /**
+     * What a server reports about itself. Servers of earlier releases leave out the nullable parts, and {@code members}
+     * is available only over HTTP.
+     */
     record Details(
             @Nullable String leader,
             Log log,

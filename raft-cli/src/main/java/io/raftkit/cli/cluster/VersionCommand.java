@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
             "Exit codes: 0 if the version is active, 1 if not, 2 on wrong usage."
         })
 public final class VersionCommand {
-    /** Each confirmation waits for a few heartbeats. */
+    /** How many groups are handled in parallel, because each confirmation waits for a few heartbeats. */
     private static final int CONCURRENT_GROUPS = 16;
 
     private static final int MAX_REASONS = 5;
@@ -96,7 +96,7 @@ public final class VersionCommand {
         List<String> failures = failures(deployment, group -> hosts.confirmVersion(group, version));
         String result = "application version " + version + " is in force in " + (total - failures.size()) + ofAll;
         if (!failures.isEmpty()) {
-            throw new IOException(result + ". Repeat this for " + summary(failures));
+            throw new IOException(result + ". Repeat the command for " + summary(failures));
         }
         return result + deployment.note().map(note -> ". " + note).orElse("");
     }
@@ -109,14 +109,16 @@ public final class VersionCommand {
     }
 
     /**
-     * Fails if a member is stopped. If it had declared the version, confirmation would succeed but activation stall.
+     * Fails if a member is stopped and the version is not active yet. If that member had already announced the version,
+     * the confirmation would succeed, but the activation would stall.
      */
     private static void requireRunningMembers(Survey survey, SurveyedGroup group, int version) throws IOException {
         List<NodeId> stopped = group.members().stream()
                 .filter(member -> isStopped(survey, group, member))
                 .toList();
         if (!stopped.isEmpty() && group.configuration().levels().application() < version) {
-            throw new IOException("the members " + stopped + " do not run. Start or remove each");
+            throw new IOException("the members " + stopped
+                    + " do not run, so the version cannot become active. Start or remove each");
         }
     }
 

@@ -27,7 +27,10 @@ final class VersionSummary {
                         values(views, "supportedApplicationVersion"));
     }
 
-    /** The summary of the views of hosts, by id. Ids and levels belong to their groups. */
+    /**
+     * The summary of the views of hosts, by id. It shows only RaftKit versions, because cluster ids and feature levels
+     * differ from group to group.
+     */
     static String ofHosts(JsonNode hosts) {
         return "  (RaftKit " + values(having("replicas", hosts), "version") + ")";
     }

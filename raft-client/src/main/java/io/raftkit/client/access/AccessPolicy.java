@@ -61,7 +61,10 @@ public final class AccessPolicy implements RiskSource {
         this.audit = audit;
     }
 
-    /** The started policy of a client port with these tokens: that of its server, or a new one. */
+    /**
+     * Returns the policy for a client port. If {@code tokens} come from {@link #applyTo}, that is the server's shared
+     * policy; otherwise, it is a new policy that is already started.
+     */
     public static AccessPolicy ofPort(NodeId server, @Nullable Supplier<AcceptedTokens> tokens) {
         if (tokens instanceof OfServer shared) {
             return shared.policy();
@@ -80,7 +83,8 @@ public final class AccessPolicy implements RiskSource {
     private record OfServer(AccessPolicy policy) implements Supplier<AcceptedTokens> {
         @Override
         public AcceptedTokens get() {
-            throw new IllegalStateException("a port asks the policy itself");
+            throw new IllegalStateException(
+                    "this supplier only carries the server's access policy, and cannot return tokens");
         }
     }
 
@@ -110,7 +114,7 @@ public final class AccessPolicy implements RiskSource {
         return audit;
     }
 
-    /** The tokens of exactly this role, those of its file first. */
+    /** The tokens of exactly this role: first those from the role's file, then those that the application supplies. */
     public List<String> tokensOf(Role role) {
         return Stream.concat(
                         files.getOrDefault(role, List::of).get().stream(),
@@ -149,7 +153,9 @@ public final class AccessPolicy implements RiskSource {
         if (code != null || Stream.of(Role.MONITOR, Role.READ, Role.WRITE).anyMatch(files::containsKey)) {
             return Optional.empty();
         }
-        if (files.containsKey(Role.ADMINISTER)) { // the one difference between the ports, on which applications rely
+        // With only an administrator token file, HTTP still allows reads and writes without a token, but the client
+        // port does not. Applications rely on this difference.
+        if (files.containsKey(Role.ADMINISTER)) {
             return port == Port.HTTP ? Optional.of(Role.WRITE) : Optional.empty();
         }
         return Optional.of(isLocal ? Role.ADMINISTER : Role.WRITE);

@@ -38,14 +38,14 @@ public final class AuditLog {
         this(server, LOG::warn, System::nanoTime);
     }
 
-    /** A log that sends its warnings elsewhere, and reads another clock. */
+    /** Creates a log that passes its warnings to {@code warnings}, and reads the time from {@code nanoTime}. */
     public AuditLog(NodeId server, Consumer<String> warnings, LongSupplier nanoTime) {
         this.server = server;
         this.warnings = warnings;
         this.nanoTime = nanoTime;
     }
 
-    /** How a line shows the other end of a connection. */
+    /** Formats a caller's address for a log line. */
     public static String origin(@Nullable SocketAddress caller) {
         return caller instanceof InetSocketAddress socket ? socket.getHostString() : String.valueOf(caller);
     }

@@ -200,7 +200,8 @@ public final class DeploymentText {
         try {
             return type.getConstructor(types).newInstance(values);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalArgumentException("this is no valid " + type.getSimpleName() + ": " + e.getCause(), e);
+            throw new IllegalArgumentException(
+                    "the text is not a valid " + type.getSimpleName() + ": " + e.getCause(), e);
         }
     }
 

@@ -35,7 +35,8 @@ final class GroupRules {
     }
 
     /**
-     * Refuses a name that non-members use. The two groups would not notice each other, and clients might reach either.
+     * Refuses to create a group if a host outside {@code members} already has a group of that name. The two groups
+     * would not notice each other, and clients might reach either.
      */
     static void requireFreeName(GroupId group, List<NodeId> members, Outcomes found) {
         List<NodeId> strangers = except(found.done(), members);

@@ -38,7 +38,10 @@ import org.jspecify.annotations.Nullable;
  * operation blocks, and each can be repeated. A refusal is thrown or fails the future, with a {@link FailureCode}.
  */
 public final class HostOperations {
-    /** Static, because {@code ClientPort.open} gets only the host. An entry lasts while the host has a port. */
+    /**
+     * The operations of each host, kept while the host has a port. The map is static because {@code ClientPort.open}
+     * gets only the host.
+     */
     private static final Map<RaftHost, HostOperations> OPEN = new HashMap<>();
 
     /** A move that runs or has failed. */

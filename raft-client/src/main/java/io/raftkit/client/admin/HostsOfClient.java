@@ -8,7 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Gives the command line the {@link Hosts} behind a {@code RemoteHosts}, whose public methods must not show it. */
+/**
+ * Gives the command line access to the {@link Hosts} inside a {@code RemoteHosts}, whose public API must not expose
+ * that internal type.
+ */
 public final class HostsOfClient {
     /** Hosts that also send backups. */
     public interface WithBackups extends Hosts {
@@ -20,7 +23,9 @@ public final class HostsOfClient {
 
     private HostsOfClient() {}
 
-    /** Called once by {@code RemoteHosts}. */
+    /**
+     * Registers the function that gets the hosts out of a {@code RemoteHosts}. That class calls this when it is loaded.
+     */
     public static void findWith(Function<Object, WithBackups> ofRemoteHosts) {
         finder = ofRemoteHosts;
     }

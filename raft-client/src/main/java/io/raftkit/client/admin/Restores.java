@@ -85,7 +85,7 @@ public final class Restores {
             try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
                 files.forEach(Restores::delete);
             } catch (IOException e) {
-                LOG.warn("cannot empty {}: {}", directory, e.toString());
+                LOG.warn("cannot delete the leftover backup uploads in {}: {}", directory, e.toString());
             }
         }
     }
@@ -203,7 +203,7 @@ public final class Restores {
             host.group(group).restore(backup, done -> {
                 progress.set(done);
                 if (workers.isClosed()) {
-                    throw new IllegalStateException("the server stops");
+                    throw new IllegalStateException("the restore was aborted because the server is stopping");
                 }
             });
         } catch (IOException | StorageException e) {
@@ -228,7 +228,7 @@ public final class Restores {
                 Files.deleteIfExists(file);
             }
         } catch (IOException e) {
-            LOG.warn("cannot delete {}: {}", file, e.toString());
+            LOG.warn("cannot delete the uploaded backup {}, which keeps using disk space: {}", file, e.toString());
         }
     }
 }

@@ -11,7 +11,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Sends the backups of a job one at a time, because a host takes only a few at once. Its thread ends when idle. */
+/**
+ * Uploads the backups of a restore job one at a time, because a host accepts only a few uploads at once. The upload
+ * thread ends when it is idle.
+ */
 public final class Uploads {
     /** Blocks until the host runs the group. */
     @FunctionalInterface

@@ -31,7 +31,10 @@ public record WholeGroups(NodeId home, Hosts hosts) {
         CompletableFuture<?> remove(NodeId host, GroupId group);
     }
 
-    /** Asks the hosts that have the group first, so that a conflict leaves no stray replica on the others. */
+    /**
+     * Creates the group on all members. Members that already have the group are asked first, so that a conflict leaves
+     * no stray replica on the others.
+     */
     public CompletableFuture<?> create(GroupId group, List<Endpoint> members) {
         List<NodeId> ids = GroupRules.ids(members);
         Set<NodeId> all = new TreeSet<>(hosts.known());

@@ -40,7 +40,10 @@ public final class BackupSender implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BackupSender.class);
     private static final long WAIT_MILLIS = 250;
 
-    /** With a pause of {@link #WAIT_MILLIS} each: enough for an election. */
+    /**
+     * How often the backup is tried while there is no leader. With {@link #WAIT_MILLIS} between attempts, this is long
+     * enough for an election.
+     */
     private static final int ATTEMPTS_WITHOUT_LEADER = 12;
 
     private final Administration node;
@@ -112,7 +115,7 @@ public final class BackupSender implements AutoCloseable {
         byte[] piece = new byte[1 + length];
         piece[0] = STATE;
         if (source.state().readNBytes(piece, 1, length) < length) {
-            throw new IOException("the snapshot ends before its last byte");
+            throw new IOException("the snapshot is shorter than its recorded size, so the backup is incomplete");
         }
         left -= length;
         hasEnded = left == 0;

@@ -27,7 +27,7 @@ public final class AddressBook {
     /** Peer addresses, by reporting host. Kept apart because a host may report a stale address of a former peer. */
     private final Map<Endpoint, Map<NodeId, Endpoint>> named = new HashMap<>();
 
-    /** By host, its peers whose address it expects to hear soon. */
+    /** For each reporting host, the peers that it has listed without a client address, because it knows none yet. */
     private final Map<Endpoint, List<NodeId>> awaited = new HashMap<>();
 
     private volatile List<Endpoint> learned = List.of();

@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
 public final class Balancer {
     static final NodeId ANY = NodeId.of("any-server");
 
-    /** Least-connections balancing sends every attempt to the same few servers, as session affinity does. */
+    /**
+     * Advice for error messages. With least-connections balancing or session affinity, all attempts reach the same few
+     * servers.
+     */
     static final String ADVICE = "a load balancer must use round robin, without session affinity";
 
     /** A balancer that chooses at random misses a running server in fewer than one of 3,000 searches. */
@@ -64,7 +67,7 @@ public final class Balancer {
     private final Set<Endpoint> reached = new CopyOnWriteArraySet<>();
     private volatile boolean hasExplored;
 
-    /** The attempt that the next one waits for. */
+    /** The latest connection attempt, until it ends or {@link #STAGGER} has passed. The next attempt waits for that. */
     private @Nullable ClientChannel latest;
 
     private CompletableFuture<String> token = CompletableFuture.completedFuture("");
@@ -115,7 +118,7 @@ public final class Balancer {
         return serves(server) && !isAny(server) ? server.id() + " via " + server.address() : server.toString();
     }
 
-    /** The name of a server behind the balancer. From any thread. */
+    /** The endpoint that stands for a server behind the balancer: its id with a balancer's address. Thread-safe. */
     Endpoint endpoint(NodeId id) {
         return endpoint(id, addresses.get(0));
     }
@@ -176,7 +179,7 @@ public final class Balancer {
 
     private void dialIfWanted() {
         if (latest == null && !wanted.isEmpty() && !client.isClosed()) {
-            // Servers before 0.4.0 accept only their own id.
+            // Guess the id of a wanted server, because servers before 0.4.0 refuse a handshake that names another id.
             List<Endpoint> all = List.copyOf(wanted.keySet());
             dial(all.stream()
                     .filter(reached::contains)
@@ -258,7 +261,9 @@ public final class Balancer {
     }
 
     private void endSearch(Endpoint server, Remedy remedy, String reason) {
-        wanted.remove(server); // not earlier: the end of another search could begin a second one for this server
+        // Remove the server only now. If it were removed earlier, the end of another search could start a second search
+        // for this server.
+        wanted.remove(server);
         HostConnection connection = client.to(server);
         if (isAny(server) && !reached.isEmpty()) {
             hasExplored = true;

@@ -81,7 +81,7 @@ abstract class Call {
         return NO_SESSION;
     }
 
-    /** Whether the request may go to the cluster that the client has reached. */
+    /** False if the request is meant for a specific cluster, and the client has reached a different one. */
     boolean isForThisCluster() {
         return true;
     }

@@ -50,7 +50,7 @@ public final class Calls {
         this.link = new ClientLink(this);
     }
 
-    /** The one link of this group's sessions. */
+    /** The link that all sessions of this group share. */
     public ClientLink link() {
         return link;
     }
@@ -178,8 +178,8 @@ public final class Calls {
     }
 
     /**
-     * Whether no host has the group. Sessions ask this after a failure, when a later request may already have reset the
-     * router's flag by starting a new search.
+     * Whether no host has the group. Sessions ask this while they handle a failure. By then, a later request may have
+     * started a new search and reset the router's flag, so {@link #wasGroupUnknown} is checked too.
      */
     boolean isGroupUnknown() {
         return wasGroupUnknown || servers.router().isGroupUnknown();

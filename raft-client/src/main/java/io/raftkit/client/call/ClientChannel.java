@@ -220,7 +220,8 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
         if (ctx.channel().isWritable() && owner != null) {
-            client.schedule(Duration.ZERO, owner::resume); // not within the write that has caused this
+            // Scheduled, so that resume() does not run inside the write that has triggered this event.
+            client.schedule(Duration.ZERO, owner::resume);
         }
     }
 
@@ -243,7 +244,10 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
         end(CLOSED + likelyCause(ctx));
     }
 
-    /** A server closes a connection without an answer if it is full, or cannot read the first bytes. */
+    /**
+     * Guesses why the server closed the connection without an answer: it does so if it has too many connections, or
+     * cannot parse the first bytes.
+     */
     private String likelyCause(ChannelHandlerContext ctx) {
         if (welcome != null) {
             return "";

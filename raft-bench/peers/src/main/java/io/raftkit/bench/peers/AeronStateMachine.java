@@ -17,7 +17,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@link KeyValueMap} as a service of Aeron Cluster. A message has a number and a command; the answer is the number.
+ * {@link KeyValueMap} as a service of Aeron Cluster. A message consists of a request number and a command. The service
+ * applies the command, and answers with the request number.
  */
 final class AeronStateMachine implements ClusteredService {
     private static final int INITIAL_BYTES = 512;

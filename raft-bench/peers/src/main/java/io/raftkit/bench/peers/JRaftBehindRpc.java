@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class JRaftBehindRpc extends JRaftLibrary implements RemoteLibrary {
     private static final int TIMEOUT_MILLIS = 20_000;
 
-    /** Neither proposing nor completing blocks, so they need no further thread. */
+    /** Runs tasks on the calling thread. Proposing a command and completing a request do not block. */
     private static final Executor DIRECT = Runnable::run;
 
     /** Creates the library with settings for throughput. */

@@ -37,7 +37,10 @@ public class JRaftLibrary implements RaftLibrary {
     private static final int GROUP_DISRUPTOR_SLOTS = 2048;
     private static final int GROUP_RPC_THREADS = 6;
 
-    /** With its default of 1 s, the messages of 100 busy groups on two cores time out. */
+    /**
+     * The election and RPC timeout for groups. With the default of 1 s, the messages of 100 busy groups on two cores
+     * time out.
+     */
     private static final int GROUP_TIMEOUT_MILLIS = 10_000;
 
     private final boolean tuned;
@@ -120,7 +123,10 @@ public class JRaftLibrary implements RaftLibrary {
                 "-Djraft.closure.threadpool.size.max=4096"); // the default of 100 rejects tasks of many groups
     }
 
-    /** RaftKit's state on RocksDB needs a newer version, which the jar's manifest names. */
+    /**
+     * Puts SOFAJRaft's own version of RocksDB first on the class path. The jar's manifest names a newer version, which
+     * RaftKit's RocksDB state needs.
+     */
     @Override
     public List<String> classPath() {
         try {

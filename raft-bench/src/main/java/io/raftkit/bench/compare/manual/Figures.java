@@ -45,17 +45,17 @@ record Figures(List<Report> reports, List<Measurement> measurements) {
                         .toList());
     }
 
-    /** Those with so many concurrent requests. */
+    /** The figures for this number of concurrent requests. */
     Figures at(int outstanding) {
         return where(scenario -> scenario.outstanding() == outstanding);
     }
 
-    /** Those of one library. */
+    /** The figures of one library. */
     Figures only(String contender) {
         return where(scenario -> scenario.contender().equals(contender));
     }
 
-    /** Those of all libraries other than RaftKit. */
+    /** The figures of all libraries other than RaftKit. */
     Figures peers() {
         return where(scenario -> !scenario.contender().startsWith("raftkit"));
     }
@@ -111,13 +111,15 @@ record Figures(List<Report> reports, List<Measurement> measurements) {
         return millis(Measurement.Latency::p99);
     }
 
-    /** The processor time of one role for a request, from the windows in which the leader stayed. */
+    /**
+     * The processor time per request of one role, such as the leader. Windows in which the leader changed are left out.
+     */
     String cpu(ToDoubleFunction<CpuByRole> role) {
         double micros = median(each -> each.cpuByRole() == null ? Double.NaN : role.applyAsDouble(each.cpuByRole()));
         return micros > 0 ? text("%,.1f", micros) : "";
     }
 
-    /** Those of the library with the lowest median of a value. */
+    /** The figures of the library with the lowest median of a value. */
     Figures lowest(ToDoubleFunction<Measurement> value) {
         return contenders().stream()
                 .map(this::only)
@@ -125,7 +127,7 @@ record Figures(List<Report> reports, List<Measurement> measurements) {
                 .orElse(this);
     }
 
-    /** Those of the library with the highest throughput. */
+    /** The figures of the library with the highest throughput. */
     Figures fastest() {
         return lowest(each -> -each.perSecond());
     }

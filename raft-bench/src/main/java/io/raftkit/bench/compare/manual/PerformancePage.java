@@ -93,7 +93,8 @@ public final class PerformancePage {
                 .distinct()
                 .toList();
         if (machines.size() > 1) {
-            throw new UsageException("the results are from different machines, " + machines + ": use --again");
+            throw new UsageException(
+                    "the results are from different machines, " + machines + ": use --again to measure them anew");
         }
         double[] syncs = reports.stream()
                 .mapToDouble(each -> each.machine().fsyncMicrosMedian() / 1000)
@@ -121,7 +122,7 @@ public final class PerformancePage {
         values.put("stolen", stolen.length == 0 ? "?" : ReportTables.format("%.0f", RoundStatistics.Spread.of(stolen)));
     }
 
-    /** Without the padding of the console, which would make each line as long as the longest. */
+    /** Formats a table as Markdown without padding, which would make each line as long as the longest. */
     private static String markdown(TextTable table) {
         List<List<String>> rows = table.rows();
         if (rows.size() < 2 || rows.get(0).size() < 2) {

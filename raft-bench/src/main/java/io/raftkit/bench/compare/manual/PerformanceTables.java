@@ -276,7 +276,7 @@ final class PerformanceTables {
                 : withoutRange(point.rate()) + "/s, p99 " + withoutRange(point.p99()) + " ms";
     }
 
-    /** Rounds first, because the range decides the digits. */
+    /** Rounds a figure, and then removes its range. The order matters, because the range decides the precision. */
     private static String withoutRange(String figure) {
         return Rounding.of(figure).replaceFirst(" .*", "");
     }

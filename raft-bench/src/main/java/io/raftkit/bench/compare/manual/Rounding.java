@@ -14,14 +14,14 @@ import java.util.regex.Pattern;
  * spans a factor of two.
  */
 final class Rounding {
-    /** Not the digits of a name such as p99. */
+    /** Matches a number, but not the digits within a name such as p99. */
     private static final String NUMBER = "(?<![\\w.])(\\d+(?:,\\d{3})*(?:\\.\\d+)?)";
 
     /** A number, perhaps with its range. */
     private static final Pattern FIGURE =
             Pattern.compile(NUMBER + "(?: \\(" + NUMBER + "(?:-| to )" + NUMBER + "\\))?");
 
-    /** Columns of settings and exact counts. */
+    /** The columns that are not rounded, because they contain settings or exact counts. */
     private static final Set<String> EXACT = Set.of("concurrent", "idle groups", "threads");
 
     private Rounding() {}

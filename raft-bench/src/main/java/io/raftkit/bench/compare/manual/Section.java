@@ -109,7 +109,7 @@ public record Section(String name, String command, String brief, List<String> co
         return !contenders.isEmpty();
     }
 
-    /** The same as a trial. */
+    /** A copy of this section for a short trial run, whose figures mean nothing. */
     public Section briefly() {
         return new Section(name, brief, brief, contenders, 1);
     }
@@ -132,7 +132,10 @@ public record Section(String name, String command, String brief, List<String> co
         return turns;
     }
 
-    /** With {@link #SHARED} and the rounds, this command line measures the same as all turns. */
+    /**
+     * The command line that the page shows. If a reader adds the {@link #SHARED} options and the number of rounds, it
+     * measures the same as all turns together.
+     */
     String commandLine() {
         return hasReport()
                 ? command.replace(" " + SHARED, "") + " --contenders " + String.join(",", contenders)

@@ -12,14 +12,17 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Measures sections and keeps their results, a directory for each turn. A turn counts only when it has been accepted,
- * so that an interrupted run goes on where it was.
+ * Measures sections and keeps their results, in one directory per turn (one library in one round). A turn counts only
+ * once it is marked as accepted, so an interrupted run resumes with the unfinished turn.
  */
 public final class SectionResults {
     static final String REPORT = "results.json";
     static final String OUTPUT = "output.txt";
 
-    /** Written last. Has the command, so that results of another one are not used. */
+    /**
+     * The file that marks a turn as accepted, and is written last. It contains the command line, so that results of a
+     * different command are not reused.
+     */
     private static final String ACCEPTED = "accepted.txt";
 
     private final Path directory;
@@ -74,7 +77,7 @@ public final class SectionResults {
         return true;
     }
 
-    /** Makes all turns of a section due again. */
+    /** Marks all turns of a section as not accepted, so that they are measured again. */
     public void forget(Section section) throws IOException {
         for (Turn turn : section.turns()) {
             Files.deleteIfExists(of(section, turn).resolve(ACCEPTED));
@@ -120,12 +123,16 @@ public final class SectionResults {
         }
         if (otherLoad > limits.otherLoad()) {
             throw new FailedException(ReportTables.format(
-                    "other processes used %.0f %% of a core, and --other-load is %.0f", otherLoad, limits.otherLoad()));
+                    "other processes used %.0f %% of a core, but --other-load allows only %.0f",
+                    otherLoad, limits.otherLoad()));
         }
         Files.writeString(own.resolve(ACCEPTED), section.command());
     }
 
-    /** That of the most disturbed point. It is a median over the windows, as the published figures are. */
+    /**
+     * The highest load of other processes at any point of the report, in percent of a core. The value of each point is
+     * the median over its windows, like the published figures.
+     */
     private static double otherLoad(Report report) {
         return report.byPoint().values().stream()
                 .flatMap(byLibrary -> byLibrary.values().stream())

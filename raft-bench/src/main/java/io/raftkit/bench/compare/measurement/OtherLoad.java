@@ -24,19 +24,25 @@ public record OtherLoad(double processes, double stolen) {
         return new OtherLoad(100.0 * processNanos / elapsedNanos, 100.0 * stolenNanos / elapsedNanos);
     }
 
-    /** The share of other processes and guests. Call it right after the requests have stopped; it may take a second. */
+    /**
+     * Estimates the processor time that other processes and other guests of the hypervisor have used. Call this right
+     * after the requests have stopped; it may take a second.
+     */
     public double judge() {
         return judge(OtherLoad::stolenWhileSpinning);
     }
 
-    /** All stolen time counts while the sum is within the limit, which saves the probe. */
+    /**
+     * Attributes stolen time to other guests only as far as it continues without requests. If the total is within
+     * {@link #LIMIT} anyway, skips that slow check and counts all stolen time.
+     */
     double judge(DoubleSupplier stolenWithoutRequests) {
         boolean needsProbe = stolen > 0 && processes + stolen > LIMIT;
         double guests = needsProbe ? Math.min(stolen, stolenWithoutRequests.getAsDouble()) : stolen;
         return Math.max(0, processes + guests);
     }
 
-    /** Keeps all cores busy, because nothing is stolen from an idle one. */
+    /** Measures the stolen time while it keeps all cores busy, because nothing is stolen from an idle core. */
     private static double stolenWhileSpinning() {
         long before = ProcessorTime.stolenNanos();
         long begin = System.nanoTime();

@@ -25,7 +25,10 @@ public final class ProcessorTime {
 
     private ProcessorTime() {}
 
-    /** Of all processes; -1 if unknown. Threads of the kernel do not count: they write for the benchmark. */
+    /**
+     * The processor time of all processes; -1 if unknown. Kernel threads are left out, because they do the disk writes
+     * of the benchmark.
+     */
     static long usedNanos() {
         try {
             return sum(CPU_COLUMNS) - kernelThreadNanos();
@@ -66,7 +69,7 @@ public final class ProcessorTime {
         }
     }
 
-    /** 0 in a container, which does not see these threads. */
+    /** The processor time of the kernel's threads; 0 in a container, which cannot see them. */
     private static long kernelThreadNanos() {
         if (!Machine.field(Path.of("/proc/" + KTHREADD + "/status"), "Name", "").equals("kthreadd")) {
             return 0;

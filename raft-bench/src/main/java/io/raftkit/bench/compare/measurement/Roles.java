@@ -3,7 +3,10 @@ package io.raftkit.bench.compare.measurement;
 import java.time.Duration;
 import java.util.List;
 
-/** The processes of a cluster in which each member has its own. The clients are in this one, unless it is the leader. */
+/**
+ * The processes of a cluster that runs one process per member. If the current process is not the leader, it runs the
+ * clients.
+ */
 public record Roles(ProcessHandle leader, List<ProcessHandle> followers) {
     /** This process leads, and the other JVMs of its contender follow. */
     public static Roles ofThisLeader() {

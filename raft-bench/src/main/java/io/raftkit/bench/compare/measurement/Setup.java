@@ -30,7 +30,10 @@ public record Setup(
     /** One JVM, plain TCP, ascending keys. */
     public static final Setup PLAIN = new Setup(false, false, 0, false, false);
 
-    /** A filter for Jackson, which omits the values that its filter equals. */
+    /**
+     * A value filter for Jackson, which omits a property if the filter equals its value. This one equals
+     * {@link #PLAIN}.
+     */
     static final class Plain {
         @Override
         public boolean equals(@Nullable Object value) {
@@ -57,7 +60,8 @@ public record Setup(
             throw new UsageException("--groups cannot be measured with --clients");
         }
         if (groups > 0 && processes) {
-            throw new UsageException("--groups cannot be measured with --processes: the load needs all leaders");
+            throw new UsageException("--groups cannot be measured with --processes: the load generator must run in the"
+                    + " same process as the leaders of all groups");
         }
     }
 
@@ -66,7 +70,9 @@ public record Setup(
         this(processes, tls, roundTripMillis, randomKeys, filled, 0, 0, 0);
     }
 
-    /** The same with so many groups. A standalone node, {@code busy} 0, has no idle ones beside it. */
+    /**
+     * A copy with these numbers of groups. If {@code busy} is 0, the nodes are standalone and {@code idle} is ignored.
+     */
     public Setup withGroups(int busy, int idle) {
         return new Setup(processes, tls, roundTripMillis, randomKeys, filled, busy, busy == 0 ? 0 : idle, clients);
     }

@@ -16,7 +16,10 @@ import io.raftkit.bench.compare.RunningServer;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The limit that the connections set: a Netty server that sends each command back. Only the first server has clients. */
+/**
+ * A Netty server that sends each command back, to show the most throughput that the connections allow. Clients connect
+ * only to the first server.
+ */
 public final class EchoLibrary implements RemoteLibrary {
     @Override
     public String name() {

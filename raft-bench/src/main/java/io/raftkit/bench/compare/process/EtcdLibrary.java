@@ -126,7 +126,10 @@ public final class EtcdLibrary implements RemoteLibrary {
     }
 
     private static final class EtcdClient extends NettyRequester {
-        /** More than the headers and the key of a request, and than the replies to the frames of one read. */
+        /**
+         * A buffer size that is enough for a request without its value, and for the HTTP/2 control frames that the
+         * client sends in reply to one read from the socket.
+         */
         private static final int ROOM_BYTES = 1024;
 
         private final EtcdProtocol protocol = new EtcdProtocol(this::answered);

@@ -172,7 +172,7 @@ final class EtcdProtocol implements ClientProtocol {
                     frame(length, type, ACKNOWLEDGED, 0, reply).put(payload.limit(length));
                 }
             }
-            case RESET, GO_AWAY -> throw new IOException("etcd has ended a request or connection");
+            case RESET, GO_AWAY -> throw new IOException("etcd has reset a request or closed the connection");
             default -> {}
         }
         return false;

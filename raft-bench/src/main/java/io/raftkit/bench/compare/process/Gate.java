@@ -53,7 +53,7 @@ final class Gate implements AutoCloseable {
         }
     }
 
-    /** From any thread. */
+    /** Closes the gate. May be called from any thread. */
     @Override
     public void close() {
         try {

@@ -10,7 +10,10 @@ import java.util.stream.IntStream;
 
 /** The leaders of all groups, as if they were one: each key belongs to one of the busy groups. */
 final class GroupLeaders implements Member {
-    /** Hosts spread their leaders while the load runs, so one request in so many checks that of its group. */
+    /**
+     * On average, one in this many requests looks up its group's leader again, because hosts rebalance leaders while
+     * the load runs.
+     */
     private static final int REQUESTS_PER_CHECK = 256;
 
     private final List<List<Member>> groups;

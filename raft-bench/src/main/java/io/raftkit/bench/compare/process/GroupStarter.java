@@ -34,7 +34,10 @@ final class GroupStarter {
         }
     }
 
-    /** On all hosts together: members that wait for their peers would slow down the start of the others. */
+    /**
+     * Starts one group on all hosts. Starting host by host would leave many members waiting for their peers, which
+     * slows down the start of the remaining ones.
+     */
     private static List<Member> start(List<Host> hosts, String group) throws Exception {
         List<Member> members = new ArrayList<>();
         for (Host host : hosts) {

@@ -32,7 +32,7 @@ public final class HostProcess {
     /** Asks for the milliseconds that the JIT compilers have taken. */
     public static final String COMPILING = "compiling";
 
-    /** Begins each answer, because libraries may print too. */
+    /** The prefix of each answer, which distinguishes answers from whatever the libraries print. */
     static final String ANSWER = "answer ";
 
     private HostProcess() {}

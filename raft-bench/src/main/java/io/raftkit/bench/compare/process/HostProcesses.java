@@ -89,7 +89,7 @@ public final class HostProcesses implements AutoCloseable {
             input.write(question + "\n");
             input.flush();
         } catch (IOException e) {
-            // The process has ended, which the answer says.
+            // The process has ended. The check of the answer below reports that.
         }
         String answer = running.answers.poll(timeoutSeconds, TimeUnit.SECONDS);
         if (answer == null || answer.equals(ENDED)) {

@@ -8,10 +8,13 @@ import java.util.Optional;
 
 /** A running cluster, as the process with the load sees it. */
 public interface MeasuredCluster extends AutoCloseable {
-    /** Waits until a leader has committed {@code command}, and returns the ways to it: itself, or its clients. */
+    /**
+     * Waits until a leader has committed {@code command}. Returns the requesters for the load: the leader itself, or
+     * remote clients that are connected to it.
+     */
     List<Requester> awaitRequesters(byte[] command) throws Exception;
 
-    /** Throws if a member takes no part any more. */
+    /** Throws if a member has failed or ended. */
     void requireNoFailure();
 
     /** The processes of the members by their present roles; empty if they share one. */

@@ -48,7 +48,10 @@ public final class MeasurementProcess {
     private static final int CONCURRENT_WHILE_FILLING = 256;
     private static final long SETTLE_MILLIS = 1000;
 
-    /** A fixed rate runs some code that the closed loop before it has not, and gets this fraction of the warm-up. */
+    /**
+     * The warm-up time is divided by this for the second warm-up, before the fixed rates. That warm-up is needed
+     * because a fixed rate runs some code that the preceding closed loop has not run.
+     */
     private static final int SECOND_WARM_UP_RATIO = 4;
 
     private MeasurementProcess() {}
@@ -91,8 +94,10 @@ public final class MeasurementProcess {
             claimMeasurement(Path.of(result + ".leader"));
         }
         JSON.writeValue(result.toFile(), measure(scenarios, cluster, gate));
-        if (isAlone && scenarios.get(0).setup().groups() == 0) { // hundreds of groups may take minutes
-            cluster.close(); // Otherwise, another process would become leader and report that as a failure.
+        // Close only a cluster that runs entirely in this process: otherwise, another process would become leader and
+        // report that as a failure. Do not close hosts of groups, because hundreds of groups may take minutes.
+        if (isAlone && scenarios.get(0).setup().groups() == 0) {
+            cluster.close();
         }
     }
 
@@ -144,7 +149,8 @@ public final class MeasurementProcess {
         Scenario scenario = scenarios.get(0);
         RaftLibrary library = OtherBuild.libraryOf(scenario.contender());
         Leadership leadership = prepare(scenario, cluster);
-        var unusedCosts = ProcessCosts.now(scenario.setup()); // the first reading is slow, and would be late
+        // Read the counters once in advance, because the slow first reading would be late for the window.
+        var unusedCosts = ProcessCosts.now(scenario.setup());
         var unusedCounts = new Counters().read();
         boolean warmsUpFirst = scenarios.size() > 1 || gate != NO_GATE;
         if (warmsUpFirst) {
@@ -239,7 +245,8 @@ public final class MeasurementProcess {
                 result = result.withCounts(readings.get(1).perRequest(readings.get(0), latencies.count()));
             }
             if (!roles.map(Roles::leader).equals(cluster.roles(scenario.setup()).map(Roles::leader))) {
-                return result.withLeaderChanges(1); // remote clients may follow a leader without a failed request
+                // The leader has changed. Remote clients may switch to the new one without any failed request.
+                return result.withLeaderChanges(1);
             }
             return roles.isEmpty() || latencies.count() == 0
                     ? result

@@ -105,7 +105,7 @@ public final class MultiProcessCluster implements AutoCloseable {
         Process restarted = start(failed);
         processes.set(failed, restarted);
         while (!await(MemberProcess.STARTED).process().equals(restarted)) {
-            // Another member's line, from when the whole cluster was started.
+            // Skips the STARTED lines that other members printed when the whole cluster was started.
         }
         return next.nanos() - begin;
     }

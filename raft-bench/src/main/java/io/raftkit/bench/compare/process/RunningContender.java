@@ -97,7 +97,10 @@ final class RunningContender implements AutoCloseable {
                         .toList();
     }
 
-    /** Gives each window of a scenario a round of its own, so that ratios compare one window with one. */
+    /**
+     * Numbers each window of a scenario as a separate round, so that ratios between libraries compare their
+     * corresponding windows.
+     */
     private static List<Measurement> numbered(List<Measurement> results, int round) {
         List<Scenario> scenarios = results.stream().map(Measurement::scenario).toList();
         List<Measurement> numbered = new ArrayList<>();

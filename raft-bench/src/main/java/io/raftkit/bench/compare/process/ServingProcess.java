@@ -16,8 +16,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A server in a child JVM that has the class path of this one, and the main class of that JVM. It
- * answers each byte of its input with its role, and ends with its input.
+ * A server in a child JVM that has the class path of this JVM. This class is also the main class of the child. For each
+ * byte on its standard input, the child prints whether it leads, and it exits when that input ends.
  */
 final class ServingProcess implements RunningServer {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -63,7 +63,10 @@ final class ServingProcess implements RunningServer {
         System.exit(exit); // runs the hooks with which profilers write their files
     }
 
-    /** Reads all the time, because the server would block on other output, such as a log of garbage collections. */
+    /**
+     * Reads the child's output continuously. Otherwise, other output such as a garbage collection log would fill the
+     * pipe and block the server.
+     */
     private void readAnswers() {
         try (BufferedReader lines = process.inputReader()) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {

@@ -110,7 +110,7 @@ public final class JmhReport {
                 .collect(Collectors.toCollection(ArrayList::new));
     }
 
-    /** JMH writes {@code ops} for all that it counts. */
+    /** Formats a score with its unit. Replaces {@code ops}, JMH's unit for every counter, with {@code counted}. */
     private static String withUnit(JsonNode metric, String counted) {
         String unit =
                 metric.path("scoreUnit").asText().replace("ops/", counted + "/").replace("#", "");
@@ -127,7 +127,7 @@ public final class JmhReport {
         };
     }
 
-    /** Empty if there is no number: JMH knows no error of a single measurement. */
+    /** Formats a number. Returns an empty text for NaN, which JMH reports as the error of a single measurement. */
     private static String number(JsonNode value) {
         double number = value.asDouble(Double.NaN);
         return Double.isNaN(number) ? "" : String.format(Locale.ROOT, number < 1000 ? "%.2f" : "%,.0f", number);
