@@ -67,7 +67,10 @@ record SnapshotCopy(Stores from, Stores to, GroupId group, NodeId self) {
         return store.note().equals(DivergenceMarker.MOVED) ? Bytes.EMPTY : store.note();
     }
 
-    /** Keeps a node from starting on the old snapshots, if their store keeps notes. The last step of a move. */
+    /**
+     * Marks the source snapshot store as moved, so that no node starts on its old snapshots. Has no effect on a store
+     * that does not persist {@code saveNote}. The last step of a move.
+     */
     void barSource() throws IOException {
         if (from.snapshots.equals(to.snapshots)) {
             return;
@@ -76,7 +79,8 @@ record SnapshotCopy(Stores from, Stores to, GroupId group, NodeId self) {
                 SnapshotStore target = to.snapshots.get()) {
             source.claim(group, self);
             target.claim(group, self);
-            if (!source.equals(target) && !target.note().equals(DivergenceMarker.MOVED)) { // not moved back
+            // A target that is marked as moved means that the snapshots were moved back to the source since.
+            if (!source.equals(target) && !target.note().equals(DivergenceMarker.MOVED)) {
                 source.saveNote(DivergenceMarker.MOVED);
             }
         }
@@ -103,13 +107,18 @@ record SnapshotCopy(Stores from, Stores to, GroupId group, NodeId self) {
                 if (age == 0) {
                     throw e;
                 }
-                LOG.info("{}/{}: the older snapshot up to {} is not moved", group, self, snapshot.lastIncluded(), e);
+                LOG.info(
+                        "{}/{}: the older snapshot up to {} cannot be copied, so the move continues without it",
+                        group,
+                        self,
+                        snapshot.lastIncluded(),
+                        e);
             }
         }
         return wanted.stream().findFirst().or(() -> present);
     }
 
-    /** Whether the node has left this snapshot behind in an earlier move. */
+    /** Whether a snapshot found in the target is this node's own, left there when the node moved away earlier. */
     private boolean isOwn(Snapshot left, List<Snapshot> all, RecoveredLog log) {
         Configuration configuration = left.metadata().configuration();
         if (RestoredMembers.areIn(configuration)) {

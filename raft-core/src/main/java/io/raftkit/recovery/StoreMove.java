@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  *                                      source     target
  *   1  mark the target                 in use     Copying
  *   2  copy, open again, and compare   in use     Copying
- *   3  bar the source                  Moved      Copying    both marks name this move
+ *   3  mark the source as unusable     Moved      Copying    both marks name this move
  *   4  give the target term and vote   Moved      in use
  * </pre>
  *
@@ -41,7 +41,7 @@ final class StoreMove {
     private final NodeId self;
     private final SnapshotCopy snapshots;
 
-    /** An open log, with its mark. */
+    /** An open log store with its recovered content, which includes its {@link LogMark}, if it has one. */
     private final class OpenLog implements AutoCloseable {
         final LogStore store;
         final OfflineLog offline;

@@ -176,7 +176,10 @@ public final class Survivor implements AutoCloseable {
         return alone;
     }
 
-    /** A new cluster of one member, with the lease and levels of the former one. */
+    /**
+     * The configuration of a new one-member cluster. It keeps the former cluster's lease duration, feature level and
+     * application version.
+     */
     static Configuration alone(Member self, Configuration former, RandomGenerator random) {
         return new Configuration(
                 Lineage.recovered(former, random.nextLong()),

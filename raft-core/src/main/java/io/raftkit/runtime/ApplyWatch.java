@@ -61,7 +61,8 @@ final class ApplyWatch {
         node.healthWatch().resume();
         if (isBusy) {
             LOG.warn(
-                    "{} is held up by a query: answer it with captureQuery, which each wrapper must delegate",
+                    "{} is held up by a query, and applies no commands meanwhile. Answer slow queries with"
+                            + " captureQuery, and let each wrapper of the state machine delegate that method",
                     settings);
         } else if (early.availability().isLeader()) {
             var unused = node.changes().transferLeadership(null, false);

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 final class HealthWatch {
     private static final Logger LOG = LoggerFactory.getLogger(HealthWatch.class);
 
-    /** Election timeouts between two probes of a quiet group's apply loop, at least. */
+    /** The minimum interval between two probes of a quiet group's apply loop, in election timeouts. */
     private static final int TIMEOUTS_PER_QUIET_PROBE = 5;
 
     /**
@@ -149,7 +149,7 @@ final class HealthWatch {
         if (isStalled && logged.add(health.cause())) {
             reporter.warn(LOG, "{} cannot serve requests ({}): {}", settings, health.cause(), health.reason());
         }
-        // A node that is behind but catches up still has events for its clients.
+        // A lagging node that is still applying entries keeps publishing events, so its clients may go on waiting.
         if (health.cause() == Cause.REMOVED
                 || check.isSuperseded()
                 || (!stalls.reads().isZero() && !stalls.isApplying())) {

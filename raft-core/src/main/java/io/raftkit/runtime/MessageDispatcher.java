@@ -142,8 +142,8 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
     }
 
     /**
-     * Whether the message uses the cluster's data. The other messages may come from servers that this node does not
-     * know as members yet: a new leader, or a server that asks to join.
+     * Whether the message reads or changes the cluster's data, so that only members may send it. The other messages may
+     * come from servers that this node does not know as members yet: a new leader, or a server that asks to join.
      */
     private static boolean isForMembersOnly(Message message) {
         return isOfClients(message)

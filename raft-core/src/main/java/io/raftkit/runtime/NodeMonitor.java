@@ -49,7 +49,7 @@ public final class NodeMonitor {
         return started().status();
     }
 
-    /** The term of the last entry. */
+    /** The term of the last entry in the log. */
     public long lastTerm() {
         return started().raftLoop().lastTerm();
     }

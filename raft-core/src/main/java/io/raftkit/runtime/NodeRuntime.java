@@ -183,7 +183,7 @@ public final class NodeRuntime implements AutoCloseable {
             condition.recover(beginning == null ? 0 : beginning.index());
             RaftCore core = recoverCore(log, start, loops);
 
-            // Create the other parts, which has no effects.
+            // Create the other parts. Their constructors have no side effects.
             StateOwner owner = new StateOwner(settings.group(), settings.self(), log.incarnation());
             NodeComponent wired = DaggerNodeComponent.factory()
                     .create(ports, early, settings, loops, log, owner, condition, requests, core, thresholds());
@@ -321,7 +321,7 @@ public final class NodeRuntime implements AutoCloseable {
         early.reporter().roleChanged(wired.status());
         wired.loops().bulk().execute(() -> {
             requests.failPending(wired);
-            closeTransport(); // the others notice at once, and elect another leader if this node led
+            closeTransport(); // lets the peers notice the failure at once, and elect a new leader if needed
         });
         early.reporter().failed(cause);
     }

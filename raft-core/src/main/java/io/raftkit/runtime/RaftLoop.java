@@ -371,7 +371,7 @@ final class RaftLoop implements Effect.Visitor {
                 .mapToLong(RaftCore.Replica::silentNanos)
                 .findAny()
                 .orElse(Long.MAX_VALUE);
-        // After a recovery, the core's log begins later than that in the store.
+        // After a cluster recovery, the core's first index can be higher than that of the log store.
         snapshotSender.offer(
                 effect, silence, () -> Math.max(log.firstIndex(), status.firstIndex()), applier::takeSnapshot);
     }

@@ -143,7 +143,7 @@ final class ThreadLoop implements EventLoop, Runnable {
         try {
             task.run();
         } catch (Throwable e) {
-            LOG.error("a task threw an exception", e);
+            LOG.error("a task threw an exception; its event loop continues with the next task", e);
         }
     }
 

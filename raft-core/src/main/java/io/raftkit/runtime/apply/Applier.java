@@ -177,7 +177,7 @@ public final class Applier {
         if (lastApplied >= target || condition.now().awaitsSnapshot()) {
             return;
         }
-        if (condition.now().isRestoring()) { // an earlier attempt has failed halfway
+        if (condition.now().isRestoring()) { // a previous restore has failed halfway: repeat it
             restoreLatest();
             return;
         }
@@ -221,7 +221,8 @@ public final class Applier {
         sessionExpiry.applied(proposals::propose);
         hasher.applied();
         long bytes = LogEntry.sizeBytes(entries);
-        committer.applied(lastApplied, bytes); // first: a snapshot may commit the state
+        // Call the committer before the snapshot taker, which may ask it to commit the state.
+        committer.applied(lastApplied, bytes);
         List<LogEntry> counted = guard.countedForSnapshot(entries);
         if (!counted.isEmpty()) {
             snapshotTaker.applied(counted, bytes, applyNanos, this::metadata);
@@ -422,7 +423,7 @@ public final class Applier {
         return snapshot.index() <= commitIndex && committer.isLogDurableTo(snapshot.index());
     }
 
-    /** The last entry of the state, or of a stored snapshot if that is later. */
+    /** The highest index that this node's own state, starting point or latest stored snapshot contains. */
     public long newestOwnIndex() {
         return Math.max(
                 Math.max(lastApplied, condition.startIndex()),

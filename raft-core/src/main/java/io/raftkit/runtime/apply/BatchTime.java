@@ -18,7 +18,7 @@ final class BatchTime {
     }
 
     void applied(int entries, long nanos) {
-        // One quick entry among slow ones says little about the next.
+        // At most double the estimate, because one quick entry among slow ones says little about the next.
         fitting = Math.min(2L * Math.max(entries, entriesBetweenChecks()), MAX_NANOS * entries / Math.max(1, nanos));
     }
 }

@@ -83,8 +83,9 @@ public final class CleanStop {
     }
 
     /**
-     * A mere suspicion is no objection, because results that vary harmlessly renew it all the time. Its marker survives
-     * the restart, so the saved state is still compared.
+     * Whether the state is complete and reliable enough to be saved. A divergence that is only suspected does not
+     * prevent that, because harmless differences in results raise such suspicions again and again. The divergence
+     * marker survives the restart, so the saved state is still compared with the other members'.
      */
     private boolean isTrusted() {
         Configuration configuration = state.configuration();
@@ -97,7 +98,10 @@ public final class CleanStop {
                 && !guard.hasReplayedWithoutSource();
     }
 
-    /** A stored checkpoint is not replaced: until a snapshot covers it, a restart of this version needs it. */
+    /**
+     * Whether commands were applied since the last commit or snapshot, so that saving the state is worthwhile. A stored
+     * checkpoint is never replaced: until a snapshot covers it, a restart of this version needs it.
+     */
     private boolean isNeeded() {
         return durability.isStateOnDisk()
                 ? applier.lastCommand() > committer.committedIndex()

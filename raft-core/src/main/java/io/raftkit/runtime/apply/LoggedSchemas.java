@@ -32,13 +32,13 @@ final class LoggedSchemas {
     private final ReplicatedState state;
     private final Peers peers;
 
-    /** The result of the last comparison, for the active schemas at the next entry. */
+    /** The active declaration at the next entry, with which this version's schemas were last compared. */
     private @Nullable Declaration compared;
 
     private List<String> conflicts = List.of();
     private boolean areSchemasEqual;
 
-    /** The {@link ReplicatedState#versionChanges} for which the check of additions was chosen. */
+    /** The value of {@link ReplicatedState#versionChanges} when the {@code AdditionCheck} was last updated. */
     private long checkedChanges = -1;
 
     @Inject
@@ -51,7 +51,10 @@ final class LoggedSchemas {
         this.peers = peers;
     }
 
-    /** Catches up with the applied declarations, and sets the check of additions to the state. */
+    /**
+     * Compares the schemas again if the applied declarations have changed, and updates the {@code AdditionCheck}, which
+     * keeps the state from using fields or values that are not active yet.
+     */
     void update(Levels levels) {
         if (schemas.areKnown() && checkedChanges != state.versionChanges()) {
             checkedChanges = state.versionChanges();

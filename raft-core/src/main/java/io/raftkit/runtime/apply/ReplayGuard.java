@@ -76,7 +76,7 @@ public final class ReplayGuard {
     /** The version whose checkpoint this process has restored; -1 if none. That version applied no later entry. */
     private int checkpointVersion = -1;
 
-    /** The entry that the last fetch was to replace; 0 if there was none. */
+    /** The index of the entry that the last snapshot fetch was meant to skip; 0 if there was no fetch. */
     private long fetchedFor;
 
     /** The index of the last older command that was replayed for lack of a checkpoint or snapshot; 0 if none. */
@@ -190,13 +190,15 @@ public final class ReplayGuard {
             if (loss.forbidsReplay() || (isNewMember() && usesSnapshots)) {
                 return stop(entry, loss.reason());
             }
-            noteReplay(entry, levels); // the codec stops the node, unless it has a fallback for unknown values
+            // Apply the command anyway. Its codec then stops the node, unless it has a fallback for unknown values.
+            noteReplay(entry, levels);
             return null;
         }
-        // A state on disk replays little, and may be far too large to fetch.
+        // Some nodes replay old commands without fetching a snapshot: those that take no snapshots, and those that
+        // restart with a state on disk, which replays few commands and may be far too large to fetch.
         boolean isExempt = rollout.isJoining() ? !usesSnapshots : !taker.replacesLog();
-        boolean isOld =
-                precedesActiveVersion(levels); // also after a snapshot that the source took before the activation
+        // Old commands can also follow a fetched snapshot, if its source took it before the activation.
+        boolean isOld = precedesActiveVersion(levels);
         if (isExempt || rollout.hasCaughtUp() || (hasFetched() && !isOld)) {
             return null;
         }
@@ -256,7 +258,8 @@ public final class ReplayGuard {
     private Fetch fetch(LogEntry entry, String reason, boolean isRequired, boolean mayUseStored) {
         LOG.info("{} fetches a snapshot instead of applying entry {}: {}", settings, entry.id(), reason);
         fetchedFor = entry.index();
-        // If this node cannot take a snapshot now, the others may not either, and can offer only stored snapshots.
+        // If this version cannot take a snapshot now, the other members may be unable to as well. Then accept a
+        // snapshot that they have already stored.
         return new Fetch(isRequired, mayUseStored && state.objectionToSnapshot() != null);
     }
 
@@ -273,7 +276,7 @@ public final class ReplayGuard {
         if (replayedIndex == 0) {
             LOG.warn(
                     "{} replays commands of version {} with version {}, from entry {} on: it has no checkpoint or"
-                            + " snapshot of them. Changed logic changes their effect."
+                            + " snapshot of them. If the logic has changed, they now have a different effect."
                             + " If the state is right, take a snapshot;"
                             + " otherwise stop all such nodes, and guard the change with context.applicationVersion()",
                     settings,

@@ -112,7 +112,8 @@ final class SnapshotRestorer {
         }
         checkpoint.supersededUpTo(isOfPeer ? Long.MAX_VALUE : snapshot.index());
         condition.restored(snapshot.index(), isOfPeer);
-        taker.restored(snapshot); // first: continuing may run a request for a snapshot
+        // Update the taker before calling next, which may run a pending request for a snapshot.
+        taker.restored(snapshot);
         next.accept(snapshot);
         reporter.snapshotInstalled(snapshot);
         return true;
@@ -168,8 +169,8 @@ final class SnapshotRestorer {
                             settings
                                     + ": the state machine threw an exception at entry " + entry.id() + ": "
                                     + e.getMessage()
-                                    + ". The previous version still runs."
-                                    + " To drop its commands, take a snapshot with it",
+                                    + ". The previous version can still be started."
+                                    + " To remove its commands from the log, take a snapshot with that version",
                             e));
                 }
             }

@@ -40,7 +40,7 @@ public final class InitialStateDigest {
      * Summarizes a state to which nothing was applied or restored yet.
      *
      * @param snapshotIndex the end of the node's own snapshot, which it will restore; 0 if it has none
-     * @param mayCapture false for a log in memory: tests there count on captures for snapshots only
+     * @param mayCapture false for a log in memory, as in tests, which may expect a capture only for a snapshot
      */
     public void measure(long snapshotIndex, boolean mayCapture, EventLoop apply) {
         startIndex = snapshotIndex;

@@ -120,7 +120,10 @@ public record StateDigest(Kind kind, int parts, long size, long sum) {
         return lacksDataOf(other) || other.lacksDataOf(this);
     }
 
-    /** Whether the two are plain captures of nearly the same length, so that a date could explain their difference. */
+    /**
+     * Whether both digests are of uncompressed captures of nearly the same length. Their difference may then be
+     * harmless, such as a timestamp that the capture embeds.
+     */
     public boolean isCloseTo(StateDigest other) {
         return kind == Kind.CAPTURE && other.kind == kind && Math.abs(size - other.size) <= ByteSum.HEADER_BYTES;
     }

@@ -101,7 +101,10 @@ public record StateHash(long index, long strict, long declared, StateDigest unor
                 && declared != other.declared;
     }
 
-    /** Whether uncompressed captures differ in more than their order. That is proof only if they are repeatable. */
+    /**
+     * Whether both captures are uncompressed, and differ in more than the order of their bytes. This proves a
+     * divergence only if captures are repeatable, that is, if one state always yields the same content.
+     */
     public boolean differsInContentFrom(StateHash other) {
         return isPlain() && other.isPlain() && unordered.differsFrom(other.unordered);
     }

@@ -45,7 +45,7 @@ final class DivergenceVote {
         this.difference = difference;
     }
 
-    /** A request for a single entry asks for a confirmation. */
+    /** Whether the request belongs to the second, confirming poll, which is marked by a range of a single entry. */
     static boolean asksToConfirm(RequestChecksums request) {
         return request.firstIndex() == request.lastIndex();
     }
@@ -57,7 +57,8 @@ final class DivergenceVote {
     /** Asks the members whose answers are missing. */
     void round() {
         roundsToConfirm = Math.max(0, roundsToConfirm - 1);
-        long endOfRun = startOfRun(difference.lastIndex()) + RUN - 1; // members keep complete runs for longer
+        // Prefer the end of the run: members keep the checksums of complete runs longer than those of entries.
+        long endOfRun = startOfRun(difference.lastIndex()) + RUN - 1;
         long wanted = own.lastApplied() >= endOfRun ? endOfRun : difference.lastIndex();
         if (!isConfirming() && (wanted != index || ours == UNKNOWN)) {
             index = wanted;

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the leader's {@link InitialStateDigest} with those of its followers, on the apply loop. It only reports, and
- * outvotes no member: the one that has the rows is often the minority.
+ * Compares the leader's {@link InitialStateDigest} with those of its followers, on the apply loop. A difference is only
+ * reported, and no member is outvoted: if only one member was started with existing data, the minority is right.
  */
 @NodeScope
 final class InitialStateComparison {
@@ -46,7 +46,10 @@ final class InitialStateComparison {
     private final Set<NodeId> settled = new HashSet<>();
 
     private final Map<NodeId, StateDigest> differing = new TreeMap<>();
-    /** The followers whose first captures may differ only by a date. A {@link StateSurvey} decides. */
+    /**
+     * The followers whose initial capture differs so little that an embedded timestamp could be the cause. A
+     * {@link StateSurvey} decides whether their states really differ.
+     */
     private final Map<NodeId, StateDigest> doubtful = new TreeMap<>();
 
     private String reported = "";
@@ -125,7 +128,10 @@ final class InitialStateComparison {
         return !doubtful.isEmpty();
     }
 
-    /** Whether the evidence confirms a difference if captures are repeatable. */
+    /**
+     * Whether a doubtful follower's capture differs in content from this node's. That proves a difference only if
+     * captures are repeatable, which the caller must then test.
+     */
     boolean dependsOnRepeatable(Evidence found) {
         return doubtful.keySet().stream()
                 .filter(found.reports()::containsKey)

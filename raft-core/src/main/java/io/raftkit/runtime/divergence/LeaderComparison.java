@@ -34,7 +34,7 @@ final class LeaderComparison {
     /** How long a mismatch waits for members that lag or are down, if it has no majority without them. */
     private static final int MAX_ROUNDS_OF_MISMATCH = 20;
 
-    /** The rest of the node. */
+    /** The operations that the comparison needs from its node. */
     interface Host {
         void ask(NodeId follower, RequestChecksums request);
 
@@ -110,8 +110,9 @@ final class LeaderComparison {
         followers.keySet().retainAll(present.keySet());
         present.forEach((id, reach) -> followers.computeIfAbsent(id, any -> new Follower()).reach = reach);
 
-        // Under load, only complete runs: the checksums of single entries are soon forgotten. Otherwise also the open
-        // run, up to an entry that the followers have had a round to apply.
+        // Under load, compare only complete runs, because the checksums of single entries are soon overwritten.
+        // Otherwise also compare the incomplete last run, up to an entry that the followers have had one round to
+        // apply.
         long applied = own.lastApplied();
         target = applied - appliedAtLastRound >= RUN ? startOfRun(applied + 1) - 1 : appliedAtLastRound;
         appliedAtLastRound = applied;
@@ -120,7 +121,9 @@ final class LeaderComparison {
         if (open != null) {
             boolean hasGrownWhole = open.lastIndex % RUN != 0 && applied >= open.firstIndex + RUN - 1;
             if (followers.isEmpty() || hasGrownWhole) {
-                mismatch = null; // it is found again in the complete run, which all members keep for longer
+                // Drop the mismatch. If this node still leads, it finds the mismatch again in the completed run, whose
+                // checksum all members keep for longer.
+                mismatch = null;
             } else if (++roundsOfMismatch >= MAX_ROUNDS_OF_MISMATCH) {
                 decide(open);
             }
@@ -154,7 +157,7 @@ final class LeaderComparison {
             follower.difference = response.difference();
             follower.isTold = true;
         } else if (follower.difference != null) {
-            if (follower.isTold) { // it was cleared or rebuilt since
+            if (follower.isTold) { // the follower no longer reports the difference: it was cleared or rebuilt
                 follower.difference = null;
                 follower.isTold = false;
                 follower.comparedTo = 0;
@@ -207,7 +210,7 @@ final class LeaderComparison {
         if (reached > follower.comparedTo) {
             follower.comparedTo = reached;
             if (response.runs() == ReplicaComparison.MAX_RUNS) {
-                ask(from, follower); // it has more than fit into one message
+                ask(from, follower); // ask for the checksums that did not fit into this response
             }
         }
     }

@@ -243,7 +243,8 @@ public final class ReplicaComparison {
             return;
         }
         Runnable conclude = () -> execute(() -> {
-            upgrade.surveyed(found); // first: it can prove a difference that the suspicion would leave undecided
+            // Run the upgrade check first: it can prove a difference that the suspicion would leave undecided.
+            upgrade.surveyed(found);
             suspicion.surveyed(found);
             firstStates.surveyed(found, hasher);
             stepAfter(HEARTBEATS_PER_ROUND);
@@ -330,8 +331,8 @@ public final class ReplicaComparison {
     }
 
     /**
-     * A failure ends the comparison but not the node. A transport that does not know the messages may also throw an
-     * {@link Error}, from the last branch of a switch.
+     * Runs a task on the apply loop. If the task throws, the comparison ends, but the node keeps running. Some
+     * {@link Error}s are caught too: an older transport may throw one when its switch meets an unknown message type.
      */
     private void execute(Runnable task) {
         apply.execute(lifecycle.guard(() -> {
@@ -349,7 +350,11 @@ public final class ReplicaComparison {
             } catch (RuntimeException | AssertionError | LinkageError e) {
                 hasFailed = true;
                 ofFollowers = List.of();
-                LOG.warn("{} no longer compares its results with those of other members", settings, e);
+                LOG.warn(
+                        "{} no longer compares its results with those of other members, because the comparison has"
+                                + " failed. The node keeps running; restart it to resume the comparison",
+                        settings,
+                        e);
             }
         }));
     }

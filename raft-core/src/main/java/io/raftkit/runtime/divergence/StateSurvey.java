@@ -37,7 +37,10 @@ final class StateSurvey {
     /** The longest backoff: about seven minutes with the default settings. */
     static final int MAX_PAUSE_HEARTBEATS = 4_096;
 
-    /** The longest backoff after a survey with a missing hash, not counting the hasher's own pause. */
+    /**
+     * The longest backoff after a survey in which a member's hash was missing. {@link StateHasher#restNanos}, which
+     * limits the share of time spent hashing, is added to it.
+     */
     private static final int RETRY_HEARTBEATS = 50;
 
     /** The steps for which a survey waits while no member is hashing. */
@@ -181,7 +184,7 @@ final class StateSurvey {
             if (awaited.stream().allMatch(this::hasHashOf) || idleSteps > MAX_IDLE_STEPS) {
                 return end();
             }
-            index = Math.min(index, reachedSoon); // the traffic may have stopped
+            index = Math.min(index, reachedSoon); // lower the target, since writes may have stopped before it
         } else if (isReady && caughtUp.size() > 1 && !(isBackingOff() && asked.containsAll(caughtUp))) {
             begin(caughtUp, reachedSoon);
         }
@@ -215,7 +218,8 @@ final class StateSurvey {
         complete.keySet().removeIf(member -> !hasHashOf(member));
         index = HashReport.ONLY_ANSWER;
         pause = nextPause(pause);
-        if (!complete.keySet().containsAll(awaited)) { // an alarm may wait for the missing hashes
+        // Retry soon, because the report of a divergence may depend on the missing hashes.
+        if (!complete.keySet().containsAll(awaited)) {
             pause = Math.min(
                     pause,
                     RETRY_HEARTBEATS * settings.config().heartbeatInterval().toNanos() + hasher.restNanos());

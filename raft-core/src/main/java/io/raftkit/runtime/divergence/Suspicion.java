@@ -262,8 +262,8 @@ final class Suspicion {
             condition.agrees();
             LOG.info("{} does not differ from the other members: {}", settings, reason);
         } catch (IOException e) {
-            vote = null; // so that the voters are asked again
-            LOG.info("{} cannot delete its divergence marker: {}", settings, e.toString());
+            vote = null; // discard the vote, so that the next step polls the voters again
+            LOG.info("{} cannot delete its divergence marker, so it stays marked for now: {}", settings, e.toString());
         }
     }
 }

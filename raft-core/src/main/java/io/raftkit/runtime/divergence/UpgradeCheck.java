@@ -149,7 +149,9 @@ final class UpgradeCheck {
             LOG.warn("{}: {}. {}", settings, what, cause);
             end();
         } else {
-            Divergence open = condition.now().divergence(); // its first entry decides which members are witnesses
+            // Keep the first index of a divergence that is already recorded. A member that has copied its state from
+            // another member at or after that index does not count as a witness: see Evidence.
+            Divergence open = condition.now().divergence();
             long first =
                     open == null ? index : Math.min(index, open.difference().firstIndex());
             condition.differs(new Divergence(

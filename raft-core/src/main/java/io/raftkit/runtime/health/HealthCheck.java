@@ -176,9 +176,9 @@ public final class HealthCheck {
     }
 
     /**
-     * Explains why connected members do not bootstrap. If they lost their data one after another, no member is left
-     * that could tell the last one so. On a host, a connection does not suggest this, because the other host may simply
-     * have no replica yet.
+     * Explains why a node with an empty log is connected to all members, and still no cluster is bootstrapped. For a
+     * standalone node, the likely cause is that all members lost their data one after another, so that none is left to
+     * report the loss. On a host, the other hosts may simply not have created their replicas yet.
      */
     private Problem noClusterBegins() {
         if (settings.limits().isShared()) {
@@ -195,7 +195,8 @@ public final class HealthCheck {
 
     /** Why this node takes no part in its cluster; null if it does. */
     private @Nullable Problem exclusion(NodeStatus status) {
-        String stale = staleDisk.exclusion(status); // first: such a node cannot learn that it was added again
+        // Check this first: a node whose disk was replaced cannot learn that it was added to the cluster again.
+        String stale = staleDisk.exclusion(status);
         if (stale != null) {
             return new Problem(Cause.LOST_DATA, true, stale);
         }

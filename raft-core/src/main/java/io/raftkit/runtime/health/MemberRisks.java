@@ -40,7 +40,10 @@ public final class MemberRisks {
     /** An upgrade counts as stuck if no further member is upgraded within this time. */
     private static final Duration UNTIL_STUCK = Duration.ofHours(1);
 
-    /** The members that lack the highest feature level, and the highest application version, of any member. */
+    /**
+     * The highest feature level and application version that any member reports, and for each of the two, the members
+     * that hold it back because they report a lower one.
+     */
     private record Holders(Levels highest, List<NodeId> ofFeatures, List<NodeId> ofApplication) {}
 
     private record Hold(Holders holders, long since) {}
@@ -127,7 +130,10 @@ public final class MemberRisks {
         return risks;
     }
 
-    /** The members whose declarations a leader with spares waits for. */
+    /**
+     * The members that have not declared this node's version yet. Empty unless this node is the leader and manages
+     * spares ({@code keepVoters}).
+     */
     List<NodeId> awaited(NodeStatus status) {
         boolean removesSpares = status.isLeader() && settings.memberPolicy().keepVoters() > 0;
         return removesSpares ? rollout.awaited(status.configuration()) : List.of();

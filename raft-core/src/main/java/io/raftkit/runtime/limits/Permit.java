@@ -9,7 +9,7 @@ public final class Permit {
 
     private final @Nullable Permits host;
 
-    // Used by the host.
+    // The following fields are used by Permits.
     Runnable onTurn = () -> {};
     volatile long progressAt;
     volatile boolean isClosed;
@@ -29,7 +29,10 @@ public final class Permit {
         return host == null || host.acquire(this, onTurn);
     }
 
-    /** Records that the work goes on, after a pause of this many nanoseconds. */
+    /**
+     * Reports progress, so that the permit is not revoked. The work will now pause for {@code pauseNanos}, which does
+     * not count as a stall.
+     */
     public void progress(long pauseNanos) {
         if (host != null) {
             host.progress(this, pauseNanos);

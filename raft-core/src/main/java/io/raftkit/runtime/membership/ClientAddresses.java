@@ -36,7 +36,7 @@ public final class ClientAddresses {
 
     private static final Duration QUIET_REPEAT = Duration.ofMinutes(1);
 
-    /** How often a new address is resent even in a quiet group, because messages may be lost. */
+    /** How many times a new address is resent even in a quiet group, because messages may be lost. */
     private static final int REPEATS_OF_NEWS = 3;
 
     private final NodeId self;
@@ -57,7 +57,7 @@ public final class ClientAddresses {
     private int repeats;
     private volatile boolean isPaused;
 
-    /** Whether a member has sent its address during the pause. */
+    /** Whether a member has sent its address while the periodic check was paused, so that a reply is pending. */
     private final AtomicBoolean isAsked = new AtomicBoolean();
 
     @Inject
@@ -150,7 +150,7 @@ public final class ClientAddresses {
         try {
             told.forEach(member -> peers.send(member, own));
             return true;
-        } catch (RuntimeException | LinkageError e) { // a transport that is older than the message
+        } catch (RuntimeException | LinkageError e) { // the transport predates the ClientAddress message
             LOG.warn("Clients cannot learn the address of {} from other members: {}", self, e.toString());
             return false;
         }

@@ -115,7 +115,8 @@ public final class ForeignClusterDetector {
             peers.members().forEach(member -> peers.send(member, CALL_TO_GREET));
         }
         if (isDue && (hasConnections || Lineage.supersedes(own, theirs))) {
-            peers.send(peer, GREETING); // hosts refuse no connection, so the sender would not notice
+            // Hosts accept connections from any cluster, so only a message reveals the mismatch to the peer.
+            peers.send(peer, GREETING);
         }
     }
 
@@ -138,7 +139,7 @@ public final class ForeignClusterDetector {
         if (known == null && strangers.size() >= MAX_STRANGERS) {
             return false;
         }
-        if (known == null && !settings.limits().isShared()) { // the transport of a group logs it
+        if (known == null && !settings.limits().isShared()) { // on a host, the group's transport logs it
             LOG.warn("{}", describe(peer + " of cluster " + theirs));
         }
         if (known != null && now - known.greetedAt() < GREETING_INTERVAL.toNanos()) {

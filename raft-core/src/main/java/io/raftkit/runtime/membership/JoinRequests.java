@@ -44,7 +44,7 @@ public final class JoinRequests {
         this.events = events;
     }
 
-    /** Adds the proof to this node's own request, and leaves others' as they are. */
+    /** Adds the admission proof if this node is the applicant. Returns the requests of other servers unchanged. */
     public Message.Join signed(Message.Join join) {
         Member applicant = join.applicant();
         if (!applicant.id().equals(settings.self())) {
@@ -76,7 +76,10 @@ public final class JoinRequests {
         return objection.isEmpty();
     }
 
-    /** A delayed refusal may be meant for an earlier process, which had another disk or ran an older version. */
+    /**
+     * Whether a refusal answers this process's own join request. A delayed refusal may be meant for an earlier process,
+     * which had another disk or ran an older version.
+     */
     private boolean answersOwnRequest(Message.Join refusal) {
         Message.Join request = ownRequest;
         return request != null

@@ -21,9 +21,10 @@ import org.jspecify.annotations.Nullable;
  * Tells a member that its disk was replaced: the cluster knows it by another incarnation, and ignores its responses.
  * The member cannot see that in its own log, because the leader never gets to send it the new configuration.
  *
- * <p>The leader therefore sends its committed configuration, as it would answer a server with an empty log. The echo
- * names the stale incarnation and is never a nonce, so earlier releases and other incarnations treat the message as a
- * late answer. This only reports; the algorithm already excludes the member. Thread-safe.
+ * <p>The leader therefore sends its committed configuration in an {@code IntroduceResponse}. The {@code echo} field of
+ * that message normally repeats the nonce of the request that it answers. Here it holds a value that is derived from
+ * the stale incarnation and matches no nonce, so earlier releases and other incarnations treat the message as a late
+ * answer. This class only reports; the algorithm already excludes the member. Thread-safe.
  */
 @NodeScope
 public final class StaleDiskDetector {
@@ -84,7 +85,10 @@ public final class StaleDiskDetector {
         }
     }
 
-    /** An echo that identifies the incarnation and cannot be a nonce: nonces start below 2^62 and grow by one. */
+    /**
+     * The value for {@code IntroduceResponse.echo} that marks a notice to this incarnation. It cannot be mistaken for
+     * the nonce of an {@code Introduce} message, because nonces start below 2^62 and grow by one.
+     */
     private static long echoFor(Incarnation stale) {
         return (3L << 61) | (stale.value().getLeastSignificantBits() & Long.MAX_VALUE);
     }

@@ -77,7 +77,10 @@ public final class Availability {
         obstacle = role == ServerRole.NEWCOMER ? obstacle : null;
     }
 
-    /** A configuration that precedes this node's removal may arrive late, and does not undo it. */
+    /**
+     * Updates whether this node counts as removed. A configuration from before its removal may arrive late
+     * ({@code precedesRemoval}), and does not make it a member again.
+     */
     void reconfigured(Configuration configuration, boolean precedesRemoval) {
         isRemoved = precedesRemoval || (isRemoved && !configuration.concerns(settings.self()));
     }

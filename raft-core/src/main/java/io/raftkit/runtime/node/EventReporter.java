@@ -135,7 +135,7 @@ public final class EventReporter implements RiskSource {
     public void leaderReady(long term) {
         if (!Listeners.isInherited(listener, "leaderReady")) {
             callListener(() -> {
-                if (announcedTerm == term) { // otherwise the end of the leadership has overtaken this event
+                if (announcedTerm == term) { // otherwise the listener already knows that this leadership has ended
                     listener.leaderReady(term);
                 }
             });
@@ -216,7 +216,8 @@ public final class EventReporter implements RiskSource {
         newIncarnations.put(member, now);
         LOG.error(
                 "{}: {} has lost its data, and its new incarnation is {}. It neither votes nor acknowledges entries"
-                        + " until it is re-added as a learner: by this leader in a minute if it may join, or by you",
+                        + " until it is re-added as a learner. This leader does that in a minute if the member may"
+                        + " join; otherwise re-add it yourself",
                 settings,
                 member,
                 now);
@@ -291,7 +292,7 @@ public final class EventReporter implements RiskSource {
 
     void synced(long nanos) {
         measurements.report(each -> each.synced(nanos));
-        if (listensToSyncs) { // it wakes a thread for each batch
+        if (listensToSyncs) { // skipped if possible, because the call wakes the listener's thread for each batch
             callListener(() -> listener.synced(nanos));
         }
     }
@@ -315,7 +316,8 @@ public final class EventReporter implements RiskSource {
 
     public void snapshotInstalled(Snapshot snapshot) {
         snapshotFailures.succeeded(SnapshotProgress.Activity.RECEIVING);
-        snapshotFailures.succeeded(SnapshotProgress.Activity.TAKING); // it replaces the one that has failed
+        // An installed snapshot also makes up for one that this node failed to take.
+        snapshotFailures.succeeded(SnapshotProgress.Activity.TAKING);
         LOG.info(
                 "{} restored the snapshot up to {}, {} bytes", settings, snapshot.lastIncluded(), snapshot.sizeBytes());
         measurements.report(each -> each.snapshotInstalled(snapshot));

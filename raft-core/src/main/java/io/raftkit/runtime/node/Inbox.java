@@ -224,8 +224,9 @@ public final class Inbox {
     }
 
     /**
-     * Puts the drain behind the other tasks of the raft loop, and returns true, if only proposals are pending and they
-     * can wait. Without this delay, many busy groups would waste the host's processor time on tiny batches.
+     * If only proposals are pending and they can wait, reschedules the draining of this inbox behind the other tasks of
+     * the raft loop, and returns true. Without this delay, many busy groups would waste the host's processor time on
+     * tiny batches.
      */
     public boolean yieldsTurn() {
         boolean yields =

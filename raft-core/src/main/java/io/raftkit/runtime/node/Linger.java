@@ -19,7 +19,7 @@ final class Linger {
     /** After a timeout, this many answered batches cause no delay. */
     static final int PAUSE_BATCHES = 16;
 
-    /** A stretched wait may take this time for each answer. */
+    /** When the wait is extended for many clients, it may last this long for each request that was answered. */
     private static final long NANOS_PER_ANSWER = 100_000;
 
     private final LingerTuner tuner = new LingerTuner();
@@ -98,7 +98,7 @@ final class Linger {
         expire(now);
         if (awaited > 0 && !isTimerSet) {
             isTimerSet = true;
-            // The timer may outlive this wait, and must not be late for a shorter one.
+            // Wait at most usualNanos: a later, shorter wait may reuse this timer, which must not fire late for it.
             raft.schedule(Math.min(deadline - now, usualNanos), this::timedOut);
         }
         return awaited > 0;

@@ -45,7 +45,7 @@ public final class Listeners implements InvocationHandler {
             return Stream.of(target.getClass().getMethods())
                     .anyMatch(method -> method.getName().equals(name) && isOwnDefault(method));
         } catch (NoClassDefFoundError e) {
-            return false; // a signature names an optional library that is absent
+            return false; // a method signature refers to an optional library that is not on the class path
         }
     }
 
@@ -63,7 +63,7 @@ public final class Listeners implements InvocationHandler {
             try {
                 method.invoke(listener, arguments);
             } catch (InvocationTargetException e) {
-                LOG.warn("a listener has failed in {}", method.getName(), e.getCause());
+                LOG.warn("a listener has failed in {}; the node is not affected", method.getName(), e.getCause());
             }
         }
         return null;

@@ -24,7 +24,7 @@ public final class NodeLoops {
 
     @Inject
     public NodeLoops(EventLoops loops, Transport transport, NodeSettings settings) {
-        // The last one is closed first, because its tasks add tasks to the other loops.
+        // Loops are closed in reverse order, so a loop must be opened after those to which it submits tasks.
         disk = loops.open(settings + "-disk");
         bulk = loops.open(settings + "-bulk");
         snapshot = loops.open(settings + "-snapshot");
@@ -75,7 +75,10 @@ public final class NodeLoops {
         return queries.apply(number);
     }
 
-    /** Tells whether the caller runs on a loop that answers depend on, and so must not wait for one. */
+    /**
+     * Tells whether the caller runs on a loop that is needed to answer requests. Waiting for an answer on such a loop
+     * would deadlock.
+     */
     public BooleanSupplier isOwnThread() {
         return isOwnThread;
     }

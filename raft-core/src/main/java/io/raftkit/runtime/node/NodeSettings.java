@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param linger how long a batch of proposals may wait for further ones
  * @param maxLinger how long it may wait while that raises the throughput
  * @param levels the levels that this node supports
- * @param outvoting the evidence on which a majority outvotes it
+ * @param outvoting the evidence of divergence that a majority needs to outvote this node
  * @param limits its part of the limits of its host
  * @param neverBootstraps whether it bootstraps no cluster with empty stores
  * @param holdsVersion whether a new version of the application waits for an operator

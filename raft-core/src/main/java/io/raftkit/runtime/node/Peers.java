@@ -103,8 +103,8 @@ public final class Peers {
     }
 
     /**
-     * Connects to the members in the recovered configuration, also at the addresses named by the user, or if there is
-     * none, to those named by the user.
+     * Connects to the members of the recovered configuration, and passes the addresses that the user has configured to
+     * the transport as hints. If no configuration was recovered, connects to the members that the user has listed.
      */
     public void connect(Configuration recovered) {
         transport.hint(settings.others());

@@ -144,7 +144,8 @@ public final class Scrubber {
             verify(stores.get(store), null, true, () -> round(store + 1, begun));
             return;
         }
-        if (condition.now().damage() == null && !condition.now().isRestoring()) { // missed during a restore
+        // A report of corruption can be missed during a restore, so check the state again.
+        if (condition.now().damage() == null && !condition.now().isRestoring()) {
             state.damage().ifPresent(this::distrust);
         }
         review();
@@ -184,7 +185,7 @@ public final class Scrubber {
         List<String> present = unrepaired();
         listSetAside();
         seen = present;
-        rebuild.repairDamage(); // a quiet group has no ticks
+        rebuild.repairDamage(); // needed here, because a quiet group has no ticks that would start the repair
         if (snapshots.damage().isPresent() && !isReplacingSnapshot) {
             isReplacingSnapshot = true;
             verify(state, null, false, () -> replaceSnapshot(SECOND));

@@ -256,7 +256,8 @@ public final class StateRebuild {
                 progressed();
             }
             if (sources.isEmpty()) {
-                giveUp(new UnreachableException(settings + " keeps its state: it got no snapshot from the members "
+                giveUp(new UnreachableException(settings + " keeps its state, because the rebuild has failed:"
+                        + " it got no snapshot from the members "
                         + asked + ". One of them must run RaftKit 0.4.0 or later, be healthy and not be outvoted."
                         + " To see whether a member can give a snapshot, run 'raftkit snapshot take' there"));
                 return;
@@ -329,7 +330,9 @@ public final class StateRebuild {
         @Override
         public void failed(Exception cause) {
             execute(() -> giveUp(new StorageException(
-                    settings + " keeps its state: it cannot store the snapshot: " + cause, cause)));
+                    settings + " keeps its state, because the rebuild has failed: it cannot store the snapshot: "
+                            + cause,
+                    cause)));
         }
 
         /**
@@ -356,7 +359,7 @@ public final class StateRebuild {
             end(RETRY_TIMEOUTS).forEach(answer -> answer.completeExceptionally(reason));
         }
 
-        /** Returns the requests to answer. */
+        /** Ends the rebuild and resumes applying. Returns the waiting requests, which the caller must complete. */
         private List<CompletableFuture<Long>> end(int timeoutsUntilRepair) {
             attempt = null;
             condition.rebuildEnds();

@@ -70,7 +70,7 @@ public final class Replicator {
             this.budget = budget;
         }
 
-        /** Tells the host what is in flight, or about to be. */
+        /** Charges the bytes in flight, and those being read from the store, to the host's budget. */
         void charge() {
             budget.set(inFlightBytes + readingBytes);
         }

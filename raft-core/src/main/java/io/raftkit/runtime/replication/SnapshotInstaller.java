@@ -85,7 +85,7 @@ public final class SnapshotInstaller {
         if (!durability.logOutlastsSnapshots() || applier.lastApplied() >= index) {
             return false;
         }
-        if (index > restoring) { // otherwise the leader has repeated its offer
+        if (index > restoring) { // otherwise this is a repeated offer, whose restore has already begun
             restoring = index;
             applier.restoreAheadOfLog(received.snapshot(), () -> inbox.offer(received));
         }

@@ -236,7 +236,7 @@ public final class ClientRequests {
         try {
             cancelled.close();
         } catch (IOException e) {
-            // It was only open for reading.
+            // Nothing is lost, because the stream was only open for reading.
         }
     }
 

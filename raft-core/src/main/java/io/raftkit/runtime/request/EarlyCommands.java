@@ -63,13 +63,16 @@ public final class EarlyCommands {
         this.lifecycle = lifecycle;
     }
 
-    /** Starts the delay on a standalone node. */
+    /** Starts to delay commands, on a node that is the only member of its cluster. */
     public synchronized void delay() {
         isAlone = true;
         isDelaying = true;
     }
 
-    /** Starts the delay on a member of a cluster. Sessions are still renewed, because the leader may expire them. */
+    /**
+     * Starts to delay commands, in a cluster with several members. Session renewals are not delayed, because the leader
+     * might otherwise expire the sessions.
+     */
     public synchronized void delayInCluster() {
         isAlone = false;
         isDelaying = true;

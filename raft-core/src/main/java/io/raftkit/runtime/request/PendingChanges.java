@@ -157,7 +157,7 @@ public final class PendingChanges {
         }
     }
 
-    /** Whether this answers a change that was forwarded, which is then complete. */
+    /** Completes the forwarded change that this response answers. Returns false if it answers no pending change. */
     public boolean onResponse(Message.ProposalResponse response) {
         boolean isOfChange = pending.containsKey(response.request());
         if (isOfChange) {

@@ -189,8 +189,8 @@ public final class PendingProposals {
     }
 
     /**
-     * The entries up to {@code index}, counted from the oldest pending proposal: replaying older entries is no
-     * overload.
+     * The number of entries from the oldest pending proposal up to {@code index}. Older entries do not count, because
+     * replaying them is not an overload.
      */
     private synchronized long waitingUpTo(long index) {
         return accepted.isEmpty() ? 0 : index + 1 - accepted.getFirst().index();

@@ -232,7 +232,7 @@ public final class PendingReads {
         return ids.stream().collect(Collectors.groupingBy(RequestId::origin, TreeMap::new, Collectors.toList()));
     }
 
-    /** The usual case, because clients prefer to talk to the leader. */
+    /** Whether all reads come from this node's own clients. That is usual, because clients prefer the leader. */
     private boolean areAllOwn(List<RequestId> ids) {
         for (RequestId id : ids) {
             if (!id.origin().equals(settings.self())) {

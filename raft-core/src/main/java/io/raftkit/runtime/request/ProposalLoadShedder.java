@@ -80,7 +80,7 @@ final class ProposalLoadShedder {
         long wait = Math.max(maxWaitNanos, backlog.begunAt() + 3 * maxWaitNanos - now);
         waiting.add(new Waiting(proposal, now + wait));
         hasWaiting = true;
-        admitWaiting(now); // a turn may have ended meanwhile
+        admitWaiting(now); // the apply loop may have made room meanwhile
         return true;
     }
 

@@ -62,7 +62,7 @@ final class QueryPool {
         Job job = new Job(read, batch, capture, index, apply.nanoTime());
         read.markBegun(false);
         if (!batch.retain()) {
-            close(job); // it has timed out
+            close(job); // the batch of this read has timed out
         } else if (!offer(job)) {
             refuse(job);
         }
@@ -89,7 +89,8 @@ final class QueryPool {
         running.add(job);
         loop.execute(() -> {
             try {
-                boolean isLate = apply.nanoTime() - job.capturedAt() >= maxWaitNanos; // the threads of a host were busy
+                // On a host, this task may have waited long for one of the shared threads.
+                boolean isLate = apply.nanoTime() - job.capturedAt() >= maxWaitNanos;
                 if (isLate || job.read().isDone() || (hasWaited && job.read().hasCallerLeft())) {
                     refuse(job);
                 } else {
@@ -168,7 +169,7 @@ final class QueryPool {
         }
     }
 
-    /** Refuses the waiting queries, after the node has stopped. Closing its loops waits for the others. */
+    /** Refuses the waiting queries after the node has stopped. Running queries are awaited when its loops close. */
     void close() {
         removeAfter(Long.MIN_VALUE).forEach(this::refuse);
     }
@@ -182,7 +183,7 @@ final class QueryPool {
                 : List.of(new Risk(
                         Risk.Kind.OTHER,
                         settings + ": " + late + " of its " + MAX_RUNNING
-                                + " threads for queries still compute after"
-                                + " requestTimeout. See a thread dump; restart the node if they never end"));
+                                + " query threads are still running a query after"
+                                + " requestTimeout. Take a thread dump; restart the node if they never end"));
     }
 }

@@ -38,7 +38,8 @@ final class VersionConfirmation {
                 && node.rollout().isProving(status.configuration())
                 && apply.nanoTime() < deadline
                 && !answer.isDone()) {
-            apply.schedule(settings.config().heartbeatInterval().toNanos(), this::begin); // it is about to declare
+            // This node is about to declare its version, so try again shortly.
+            apply.schedule(settings.config().heartbeatInterval().toNanos(), this::begin);
             return;
         }
         var unused = CompletableFuture.completedFuture(node.reads())

@@ -157,7 +157,7 @@ public final class EventFeed {
         boolean isRefused = false;
         synchronized (this) {
             if (request.answer.isDone()) {
-                return; // given up while the others were answered
+                return; // the client gave up while other requests were being answered
             }
             dropped = droppedUpTo;
             next = request.after >= dropped ? next(request.after) : List.of();
@@ -172,7 +172,8 @@ public final class EventFeed {
         }
         if (isRefused) {
             request.answer.completeExceptionally(
-                    new OverloadedException(waiting() + " clients already wait for events of this server"));
+                    new OverloadedException(waiting() + " clients already wait for events of this server,"
+                            + " which has no room for more: try again later, or ask another server"));
         } else if (next.isEmpty()) {
             request.answer.completeExceptionally(new EventsDroppedException(request.after, dropped));
         } else {

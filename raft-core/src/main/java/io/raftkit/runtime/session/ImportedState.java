@@ -38,7 +38,7 @@ public final class ImportedState {
         List<Member> members = List.of(new Member(NodeId.of("import"), "import", new Incarnation(UUID.randomUUID())));
         Configuration configuration = new Configuration(ClusterId.of(members), members, List.of(), 0, levels);
         Optional<DurableStateMachine> durable = application.durable();
-        if (durable.isPresent()) { // it captures only what it has committed
+        if (durable.isPresent()) { // commit first: a durable state machine captures only its committed state
             durable.get().commit(application.storedPosition()).finish();
         }
         try (StateMachine.Capture capture = SnapshotContent.capture(new SessionTable(), machine.capture(), levels);
@@ -55,7 +55,7 @@ public final class ImportedState {
         try {
             return StatePosition.of(application) != null;
         } catch (StorageException e) {
-            return false; // the user has committed a position of their own
+            return false; // the stored position is not in RaftKit's format: the application wrote it
         }
     }
 }

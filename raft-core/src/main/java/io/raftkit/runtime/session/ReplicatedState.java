@@ -100,7 +100,7 @@ public final class ReplicatedState {
         return result;
     }
 
-    /** Sets the check of the next entries; null for none. */
+    /** Sets the {@link AdditionCheck} that guards the next entries; null for none. */
     public void checkBy(@Nullable AdditionCheck check) {
         additions = check;
     }
@@ -207,7 +207,8 @@ public final class ReplicatedState {
         application.names().requireToApply(context, command);
         Bytes result = Objects.requireNonNull(
                 ApplyScope.run(() -> machine.apply(context, command)), "StateMachine.apply returned null");
-        checksums.addResult(machine, command, result); // not a cached answer, which another version may have made
+        // Only computed results enter the checksum. A session's cached answer may stem from another version.
+        checksums.addResult(machine, command, result);
         return result;
     }
 
@@ -235,7 +236,8 @@ public final class ReplicatedState {
     public Capture captureUnlessEmpty() throws IOException {
         SnapshotScope scope = schemas.scope(levels(), declarations().inForce());
         for (StateMachine part : application.parts()) {
-            if (!part.equals(machine)) { // the combined capture has names, so it is never empty
+            // Check each named state machine: their combined capture contains their names, so it is never empty.
+            if (!part.equals(machine)) {
                 try (NonEmptyCapture capture = new NonEmptyCapture(scope.capture(part))) {
                     capture.probe();
                 }
@@ -325,7 +327,7 @@ public final class ReplicatedState {
         return new StatePosition(metadata, sessions, owner == null ? null : owner.with(first), logSizes).encode();
     }
 
-    /** The sizes in the position that {@link #resume} has found; empty from the second call on. */
+    /** The log sizes stored in the position that {@link #resume} has found; empty from the second call on. */
     public Bytes takeLogSizes() {
         Bytes sizes = resumedLogSizes;
         resumedLogSizes = Bytes.EMPTY;

@@ -60,7 +60,7 @@ public final class SessionExpiry {
     private long untilCheck = CHECK_NANOS;
     private boolean isScheduled;
 
-    /** The time that the first session to expire had left at the last check. */
+    /** The shortest time that any session had left until its expiry at the last check. */
     private long leastLeft;
 
     /**
@@ -68,7 +68,7 @@ public final class SessionExpiry {
      */
     private long quietWait;
 
-    /** The time that may be counted in addition at the next check, because the wait was long. */
+    /** The extended wait of a quiet leader. The next check may count this time on top of {@link #MAX_STEP_NANOS}. */
     private long plannedWait;
 
     /** Counts the timers, so that a replaced one does nothing. */

@@ -85,7 +85,7 @@ final class SessionTable {
     private final Map<Long, Session> sessions = new TreeMap<>();
     private final Histories histories = new Histories();
 
-    /** Kept here because they are stored wherever the sessions are. */
+    /** The members' declared versions and schemas. They are kept here because they are stored with the sessions. */
     Declarations declarations = Declarations.NONE;
 
     private long bytes;
@@ -117,7 +117,9 @@ final class SessionTable {
         if (request instanceof SessionRequest.Apply command) {
             Session session = heard(index, command.session(), command.answered());
             if (session != null && command.ticket() != 0 && !hasHistory) {
-                return status(Status.TOO_EARLY); // its node knew a configuration that was never committed
+                // This is a prepared command, but the feature level for those is not active. The proposing node relied
+                // on a configuration that was never committed.
+                return status(Status.TOO_EARLY);
             }
             return decide(
                     session,
@@ -339,7 +341,8 @@ final class SessionTable {
     static int count(DataInputStream source, int most) throws IOException {
         int count = source.readInt();
         if (count < 0 || count > most) {
-            throw new IOException("the snapshot is damaged: session table count " + count + ", limit " + most);
+            throw new IOException("the snapshot is damaged: a count in its session table is " + count
+                    + ", but must be between 0 and " + most);
         }
         return count;
     }

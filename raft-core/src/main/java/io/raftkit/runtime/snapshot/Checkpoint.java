@@ -148,7 +148,7 @@ public final class Checkpoint {
         try {
             Objects.requireNonNull(store).setCheckpointAside();
         } catch (IOException e) {
-            LOG.warn("{} cannot set its checkpoint aside: {}", settings, e.toString());
+            LOG.warn("{} cannot set its unreadable checkpoint aside, but will not use it: {}", settings, e.toString());
         }
     }
 

@@ -75,15 +75,19 @@ final class ProportionalSchedule implements SnapshotSchedule {
                 || (floor.isDue(since) && (backlog.hasFailed() || hasGrown(backlog) || needsSpace(backlog)));
     }
 
-    /** On a disk whose free space is unknown, the log may grow by no more than one snapshot. */
+    /**
+     * Whether the log has grown to the configured multiple of the last snapshot's size. If the free disk space is
+     * unknown, the multiple is at most 1.
+     */
     private boolean hasGrown(Backlog backlog) {
         double factor = backlog.usableBytes().isPresent() ? growth : Math.min(growth, 1);
         return backlog.since().logBytes() >= factor * backlog.since().snapshotBytes();
     }
 
     /**
-     * The next snapshot may be as large as the last one and the log together, and nothing is deleted before it is
-     * complete. As much again is needed for the log that arrives until then.
+     * Whether free disk space is so low that a snapshot must be taken now. The next snapshot may be as large as the
+     * last one and the log together, and nothing is deleted before it is complete. The same amount is reserved again
+     * for the entries that arrive meanwhile.
      */
     private static boolean needsSpace(Backlog backlog) {
         long next = backlog.since().snapshotBytes() + backlog.since().logBytes();

@@ -81,7 +81,10 @@ public final class SnapshotReader {
             this.limited = limited;
         }
 
-        /** The buffer is empty where a linked file begins, because a read of the store's stream ends there. */
+        /**
+         * Links a file only if no bytes are buffered. That is the case at the start of a linked file, because a read
+         * from the store's stream never crosses into one.
+         */
         @Override
         public boolean link(Path target, FileLinks.Content content) throws IOException {
             boolean isLinked = pos == count && limited.link(target, content);

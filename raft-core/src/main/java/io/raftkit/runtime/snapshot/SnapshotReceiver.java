@@ -172,7 +172,7 @@ public final class SnapshotReceiver {
             return;
         }
         if (!permit.acquire(() -> bulk.execute(lifecycle.guard(this::onPermit)))) {
-            close(); // a download that has stalled has lost the permit
+            close(); // a stalled download may have lost its permit: end it until the permit is granted again
             deferred = effect;
             deferredAt = bulk.nanoTime();
             progressed();

@@ -32,7 +32,7 @@ public interface SnapshotSchedule {
         return true;
     }
 
-    /** The node starts the snapshot that is due. */
+    /** Called when the node starts the snapshot that {@link #isDue} has asked for. */
     default void followed() {}
 
     /** The state was replaced by a snapshot's. */

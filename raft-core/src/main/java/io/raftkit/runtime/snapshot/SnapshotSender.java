@@ -81,7 +81,10 @@ public final class SnapshotSender {
     /** By requester; the one served last is at the end. */
     private final Map<NodeId, Transfer> transfers = new LinkedHashMap<>();
 
-    /** Stays empty with a state on the heap, whose log {@link SnapshotTaker} keeps by delaying snapshots. */
+    /**
+     * The log that receivers of a snapshot still need. Unused if the state is on the heap: {@link SnapshotTaker} then
+     * keeps that log by postponing snapshots.
+     */
     private final TransferLogRetention neededLog = new TransferLogRetention();
 
     private final boolean isStateOnDisk;
@@ -97,7 +100,10 @@ public final class SnapshotSender {
     private final long electionTimeout;
     private volatile long lastActivity = NEVER;
 
-    /** When a snapshot may be requested again because the store has none to offer; never while one is taken. */
+    /**
+     * The earliest time at which this node may take another snapshot for a member that needs one;
+     * {@link Long#MAX_VALUE} while such a snapshot is being taken.
+     */
     private volatile long nextRequest = Long.MIN_VALUE;
 
     private volatile boolean hasRequestFailed;
@@ -150,7 +156,9 @@ public final class SnapshotSender {
             return;
         }
         onBulkLoop(() -> {
-            long first = firstIndex.getAsLong(); // before latest(): the log is compacted only after a newer snapshot
+            // Read the first index before the snapshot. The log is compacted only after a newer snapshot is stored, so
+            // a concurrent compaction cannot make the snapshot look too old.
+            long first = firstIndex.getAsLong();
             Optional<Snapshot> latest;
             try {
                 latest = store.latest().filter(condition::mayGive);
@@ -461,7 +469,8 @@ public final class SnapshotSender {
                 throw new EOFException("the snapshot ends after " + position + " bytes");
             }
             if (position == snapshot.sizeBytes()) {
-                close(); // a host may send thousands of snapshots before their transfers count as idle
+                // Close now, or a host could have thousands of streams open until their transfers count as idle.
+                close();
             }
             return new SnapshotChunk(request.snapshot(), request.offset(), Bytes.wrap(data));
         }

@@ -262,7 +262,7 @@ public final class SnapshotTaker {
             return;
         }
         if (hasOpenCapture() || loops.apply().nanoTime() < nextCompaction) {
-            return; // the store reports a full disk again and again
+            return; // a full disk is reported repeatedly, so a later call will try again
         }
         LOG.info("{} takes a snapshot to compact its log, because {}", settings, reason);
         tryToBegin(metadata, metadata.get().lastIncluded().index());
@@ -370,14 +370,14 @@ public final class SnapshotTaker {
                     reporter.snapshotFailed(SnapshotProgress.Activity.TAKING, e);
                 }
             }
-            permit.release(); // here, because the apply loop may be blocked
+            permit.release(); // not in the task below, because the apply loop may be blocked
             Result result = new Result(taken, failure);
             loops.apply().execute(lifecycle.guard(() -> {
                 written(result, answers);
                 takeNext(metadata);
                 if (entries > 0
                         && result.taken() != null
-                        && condition.now().canRead()) { // an idle node would not check again
+                        && condition.now().canRead()) { // check now: no further entry may come
                     takeIfDue(metadata);
                 }
             }));
@@ -394,7 +394,7 @@ public final class SnapshotTaker {
             return;
         }
         loops.apply().schedule(settings.config().heartbeatInterval().toNanos(), lifecycle.guard(() -> {
-            if (last == null || last.index() <= taken.index()) { // otherwise a newer snapshot is reported
+            if (last == null || last.index() <= taken.index()) { // otherwise the newer snapshot is reported instead
                 reportWithoutCompaction(taken);
             }
         }));

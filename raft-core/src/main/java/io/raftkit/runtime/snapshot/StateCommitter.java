@@ -68,7 +68,7 @@ public final class StateCommitter {
     private final long intervalNanos;
 
     private Supplier<SnapshotMetadata> metadata = () -> {
-        throw new IllegalStateException("nothing was applied");
+        throw new IllegalStateException("the state cannot be described yet, because no entry was applied");
     };
 
     private Runnable resumeApplying = () -> {};
@@ -99,16 +99,16 @@ public final class StateCommitter {
     /** The commit that waits for the commit loop, which drops it if the node stops. */
     private volatile DurableStateMachine.@Nullable Commit unfinished;
 
-    /** Stays true if a commit fails in a way that allows no further one. */
+    /** Whether the commit loop is finishing a commit. Stays true after a failure that rules out further commits. */
     private volatile boolean isFinishing;
 
     private volatile long durableIndex;
     private volatile boolean isWaitingForLog;
 
-    /** The disk of the state is full, and the changes since the last commit use much memory. */
+    /** Whether applying is paused because the state's disk is full and uncommitted changes use much memory. */
     private boolean isWaitingForSpace;
 
-    /** The changes since the running commit began use much memory. */
+    /** Whether applying is paused until the running commit ends, because newer changes use much memory. */
     private boolean isWaitingForCommit;
 
     @Inject
@@ -431,13 +431,13 @@ public final class StateCommitter {
                 diskPolicy.applyingWaitsForSpace();
             }
             if (!isDamaged()) {
-                freeBehindLastCommit(); // the log may have the space that the commit needs
+                freeBehindLastCommit(); // compacting the log may free the disk space that the commit needs
             }
             retryLater();
         }
         List<Runnable> tasks = List.copyOf(whenIdle);
         whenIdle.clear();
-        tasks.forEach(this::whenIdle); // one of them may begin a commit
+        tasks.forEach(this::whenIdle); // check again for each task, because an earlier one may begin a commit
         commitIfPossible();
     }
 

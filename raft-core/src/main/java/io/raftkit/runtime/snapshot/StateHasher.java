@@ -112,7 +112,10 @@ public final class StateHasher {
         return Math.min(requested, pausedAt);
     }
 
-    /** Asks for the hash after an entry. The earliest one wins, so members that ask at the same time get the same. */
+    /**
+     * Requests the hash of the state after the entry at {@code index}. Among pending requests the lowest index wins, so
+     * that members that ask at the same time get the same hash.
+     */
     public void request(long index) {
         StateHash known = latest();
         if (!isHashing && index >= checksums.lastApplied() && (known == null || known.index() != index)) {
@@ -233,7 +236,7 @@ public final class StateHasher {
         try {
             return Optional.of(step.call());
         } catch (Exception | Error e) {
-            LOG.info("{} cannot hash its state: {}", settings, e.toString());
+            LOG.info("{} cannot hash its state, so this comparison of replicas omits it: {}", settings, e.toString());
             return Optional.empty();
         }
     }

@@ -69,7 +69,8 @@ public final class StateSpace {
     void deleteSnapshotsBefore(long index) {
         if (index > 0 && !keepsSnapshots && !sender.isSnapshotWanted()) {
             try {
-                long wanted = Math.max(requestedIndex, condition.startIndex()); // older ones may be the user's
+                // Snapshots up to this index may be the user's, so delete nothing unless a newer snapshot exists.
+                long wanted = Math.max(requestedIndex, condition.startIndex());
                 if (snapshots.latest().filter(latest -> latest.index() > wanted).isPresent()) {
                     snapshots.deleteBefore(index);
                 }

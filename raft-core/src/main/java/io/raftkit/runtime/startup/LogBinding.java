@@ -103,9 +103,9 @@ public record LogBinding(Path directory, boolean isOfDefaultLog) implements Mark
                                 || recorded.get().equals(log.former().toString()))
                 : log.lastIndex() > 0 || identityOfDefaultLog().orElse(found).contains(found);
         if (!fits && !recorded.equals(Optional.of(found))) {
-            // Releases before 0.4.0 leave the file as it is when they restore, recover or join.
+            // The file may be outdated: releases before 0.4.0 do not update it when they restore, recover or join.
             String ifReplaced =
-                    log.lastIndex() > 0 ? " (if it has rightly replaced that log, delete " + file() + ")" : "";
+                    log.lastIndex() > 0 ? " (if it is meant to replace that log, delete " + file() + ")" : "";
             throw mismatch(
                     "the node's log " + (log.isEmpty() ? "is empty" : "has the incarnation " + found + ifReplaced));
         }
@@ -121,7 +121,10 @@ public record LogBinding(Path directory, boolean isOfDefaultLog) implements Mark
             DurableFiles.createDirectories(directory);
             DurableFiles.write(file(), Bytes.utf8(text + "\n"));
         } catch (IOException e) {
-            LOG.warn("cannot write {}: {}", file(), e.toString());
+            LOG.warn(
+                    "cannot write {}, which ties the directory to its log. The node starts anyway: {}",
+                    file(),
+                    e.toString());
         }
     }
 

@@ -48,7 +48,8 @@ public record StartingPoint(
             return new StartingPoint(intact, null, true);
         }
         if (reaches && log.base().index() == 0 && !stored.state().isOnDisk()) {
-            return new StartingPoint(null, null, true); // a state on disk may have begun with data
+            // Replay the whole log. A state on disk cannot do this, because it may have had data before entry 1.
+            return new StartingPoint(null, null, true);
         }
         if (usual == null
                 ? !reaches || log.base().index() > 0

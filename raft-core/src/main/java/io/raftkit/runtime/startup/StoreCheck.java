@@ -104,7 +104,10 @@ public final class StoreCheck {
             return candidate;
         }
 
-        /** A state machine that has restored a part of a snapshot cannot be emptied, so this reads it first. */
+        /**
+         * Reads the whole snapshot to find corruption before the restore. A state machine that has restored part of a
+         * snapshot could not be emptied again.
+         */
         private boolean isDamaged(Snapshot snapshot) throws IOException {
             if (Verifiable.of(store).equals(Verifier.NONE)) {
                 return false;

@@ -156,7 +156,7 @@ final class StoreOwnership {
         return Optional.empty();
     }
 
-    /** Whether one of {@code known} belongs to the log, and {@code other} to the same cluster. */
+    /** Whether a snapshot in {@code known} is proven to belong to the log, and has the cluster id of {@code other}. */
     private boolean anyVouchesFor(List<Snapshot> known, Snapshot other) throws IOException {
         for (Snapshot each : known) {
             boolean namesLog = log.incarnation().equals(snapshots.incarnationOf(each));

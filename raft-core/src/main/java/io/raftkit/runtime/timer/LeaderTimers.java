@@ -109,12 +109,13 @@ public final class LeaderTimers {
         }
         if (term != readyTerm) {
             readyTerm = term;
-            isInFlight = false; // the proposal of an earlier term may stay undecided until its timeout
+            isInFlight = false; // do not wait for an earlier term's proposal, which may stay undecided
             reporter.leaderReady(term);
         }
         if (hasHadTimers || hasTimer()) {
             hasHadTimers = true;
-            checkAt(loops.apply().nanoTime() + TimerLane.PAUSE_NANOS); // once for many batches
+            // The delay lets one check cover many batches.
+            checkAt(loops.apply().nanoTime() + TimerLane.PAUSE_NANOS);
         }
     }
 
@@ -189,7 +190,7 @@ public final class LeaderTimers {
     private CompletableFuture<Bytes> send(Bytes command) {
         try {
             return requests.proposeOfTimer(command);
-        } catch (Throwable e) { // it is too long, or its check has failed
+        } catch (Throwable e) { // the command is too long, or has failed the state machine's check
             return CompletableFuture.failedFuture(e);
         }
     }

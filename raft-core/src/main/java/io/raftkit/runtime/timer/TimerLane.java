@@ -50,7 +50,7 @@ final class TimerLane {
         try {
             return source.nextTimer().isEmpty();
         } catch (Throwable e) {
-            return false; // next() reports it
+            return false; // treat the lane as non-empty, so that next() runs and reports the failure
         }
     }
 

@@ -23,7 +23,8 @@ import jakarta.inject.Inject;
  *   once all members have declared the version  two election timeouts
  * </pre>
  *
- * <p>A held version is not awaited. Neither is one without schemas in a cluster, whose members declare nothing.
+ * <p>Nothing waits for a version that is held by {@code holdVersion}. In a cluster with several members, nothing waits
+ * for an application without schemas either, because its members write no declarations to the log.
  */
 final class ActivationWait {
     private static final int ELECTION_TIMEOUTS = 2;
@@ -129,7 +130,7 @@ final class ActivationWait {
     private long limitNanos() {
         long request = settings.config().requestTimeout().toNanos();
         long brief = ELECTION_TIMEOUTS * settings.config().electionTimeout().toNanos();
-        // The members of a restored cluster have all met, but may differ in the time that they need to read the backup.
+        // After a restore from a backup, wait longer: all members are up, but some may need more time to read it.
         return isRestored && phase == Phase.STARTED ? request : Math.min(brief, request / 2);
     }
 

@@ -158,7 +158,9 @@ public final class Rollout {
         if (!settings.holdsVersion() || isReleased) {
             return own.version();
         }
-        if (configuration.levels().equals(Levels.NONE)) { // later, confirming another group must not end this hold
+        // Decide this only before the cluster has begun. Otherwise, confirming the version in another group of the host
+        // would also end the hold in this group.
+        if (configuration.levels().equals(Levels.NONE)) {
             firstVersion = ofHost.ofNewGroup(settings);
         }
         return configuration.levels().application() > 0 ? 0 : firstVersion;
@@ -235,7 +237,10 @@ public final class Rollout {
                 || (isOfSession && isAheadOf(status.configuration()) && isWithin(1));
     }
 
-    /** Whether commands need no {@link #requireReadable}. Cheap. */
+    /**
+     * Whether commands can skip {@link #requireReadable}: this node has no schemas, or the active declaration and those
+     * of all members have the same schemas as this node. Cheap.
+     */
     public boolean isUniform() {
         View present = view;
         return !schemas.areKnown()
@@ -246,9 +251,13 @@ public final class Rollout {
     public void requireReadable(Bytes command, NodeStatus status, boolean isOfSession) {
         Configuration configuration = status.configuration();
         if (lacksActiveSchemas(configuration)) {
-            throw new NotLeaderException(settings + " does not know yet which commands the other members read", null);
+            throw new NotLeaderException(
+                    settings + " does not know yet which commands the other members read, because it has not"
+                            + " received the active schemas: try again, or ask another node",
+                    null);
         }
-        // Before the view is read: the schemas may become active while the command is compared with the former ones.
+        // Evaluate this before reading the view: the new schemas may become active while the command is compared with
+        // the former ones, and the error must then still be retryable.
         boolean isUndecided = isUndecided(status, isOfSession);
         View present = view;
         Declaration backup = ofOldBackup;
@@ -338,7 +347,8 @@ public final class Rollout {
                 ? Optional.empty()
                 : Optional.of(new Risk(
                         Risk.Kind.VERSION_HELD,
-                        settings + " has changed commands or a changed state," + " which wait for the members " + others
+                        settings + " has changed the schema of its commands or state,"
+                                + " and the activation waits for the members " + others
                                 + ": start each with the same build, or remove it"));
     }
 }
