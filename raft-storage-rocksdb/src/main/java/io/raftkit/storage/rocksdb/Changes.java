@@ -52,7 +52,10 @@ final class Changes {
 
     private long puts;
 
-    /** Counts the copies. A leaf of an earlier generation is shared with them, and is cloned before it changes. */
+    /**
+     * The number of {@link #copy() copies} made so far. A leaf from an earlier generation is shared with a copy, so it
+     * is cloned before it is changed.
+     */
     private long generation;
 
     /** The last copy, until the next change. */
@@ -209,7 +212,7 @@ final class Changes {
         }
     }
 
-    /** A span without the gap at its beginning, if one is known. */
+    /** If {@code span} starts in a key range that is known to be empty, returns the span without that range. */
     synchronized Span afterGap(Span span) {
         return gaps.skip(span);
     }

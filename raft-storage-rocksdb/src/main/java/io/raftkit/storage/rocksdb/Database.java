@@ -109,7 +109,8 @@ final class Database implements AutoCloseable {
         }
         try (Options plain = new Options()) {
             List<byte[]> names = isNew ? List.of() : RocksDB.listColumnFamilies(plain, directory.toString());
-            if (names.isEmpty()) { // also if the files are damaged: opening them gives the reason
+            if (names.isEmpty()) {
+                // The list is also empty if the files are damaged. Opening the database then reports the reason.
                 names = List.of(RocksDB.DEFAULT_COLUMN_FAMILY);
             }
             List<ColumnFamilyHandle> handles = new ArrayList<>();
@@ -343,7 +344,8 @@ final class Database implements AutoCloseable {
             return true;
         });
         checksums.putAll(tableChecksums());
-        Optional<String> flaw = Manifest.in(target).flaw(); // or a snapshot would checksum corrupt data
+        // Verify the manifest now. Otherwise the snapshot would give a corrupt manifest a valid checksum.
+        Optional<String> flaw = Manifest.in(target).flaw();
         if (flaw.isPresent()) {
             StoreDirectory.discard(target);
             throw damaged(flaw.get());
@@ -454,7 +456,7 @@ final class Database implements AutoCloseable {
             if (!isClosed) {
                 isClosed = true;
                 List.copyOf(versions).forEach(this::release);
-                db.close(); // with its handles
+                db.close(); // also closes the column family handles
                 latest.close();
             }
         } finally {

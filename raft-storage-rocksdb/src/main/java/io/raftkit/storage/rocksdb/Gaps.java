@@ -62,7 +62,7 @@ final class Gaps {
         add(gap.after(key));
     }
 
-    /** A key was deleted: it joins the gaps that it touches. */
+    /** Records a deletion. If the key is adjacent to a gap, the gap grows to include the key. */
     void delete(byte[] key) {
         if (gaps.isEmpty()) {
             return;

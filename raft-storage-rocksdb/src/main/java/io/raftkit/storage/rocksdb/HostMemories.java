@@ -11,7 +11,10 @@ final class HostMemories {
     private static final long CACHE_BYTES = 256 << 20;
     private static final long WRITE_BYTES = 256 << 20;
 
-    /** Static, because the host does not depend on RocksDB. An entry lives as long as a state refers to its memory. */
+    /**
+     * The shared memory of each host, by directory. Static, because the host does not depend on RocksDB and so cannot
+     * hold it. The memory is kept only as long as a state refers to it.
+     */
     private static final Map<Path, WeakReference<RocksDbMemory>> BY_HOST = new HashMap<>();
 
     private HostMemories() {}

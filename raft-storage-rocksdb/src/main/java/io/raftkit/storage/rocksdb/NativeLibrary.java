@@ -17,8 +17,11 @@ final class NativeLibrary {
     private NativeLibrary() {}
 
     /**
-     * RocksDB copies the library out of its jar, and deletes the copy when the JVM exits. Each killed process would
-     * leave 17 MB behind, so the copy is deleted here as soon as it is loaded. Windows refuses that.
+     * Loads the library, unless it is already loaded.
+     *
+     * <p>RocksDB extracts the library from its jar, and deletes the copy only when the JVM exits. Each killed process
+     * would leave 17 MB behind, so this method deletes the copy right after loading it, except on Windows, which
+     * refuses.
      */
     static synchronized void load() {
         if (isLoaded) {

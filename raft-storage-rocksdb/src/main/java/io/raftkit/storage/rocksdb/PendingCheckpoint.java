@@ -32,7 +32,8 @@ final class PendingCheckpoint {
         synchronized (this) {
             if (directory == null) {
                 String reason = failure == null ? "the capture is closed" : failure.getMessage();
-                throw new IOException("the state has no checkpoint: " + reason, failure);
+                throw new IOException(
+                        "the RocksDB checkpoint of the captured state is not available: " + reason, failure);
             }
             return directory;
         }

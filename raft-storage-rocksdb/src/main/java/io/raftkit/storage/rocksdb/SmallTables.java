@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 final class SmallTables {
     private static final Logger LOG = LoggerFactory.getLogger(SmallTables.class);
 
-    /** Commits from one merge to the next. They add fewer files than one merge can take. */
+    /** The number of commits between two merges. These commits add fewer files than one merge can combine. */
     static final int COMMITS_PER_MERGE = 32;
 
     private static final int MIN_FILES = 8;
@@ -42,8 +42,8 @@ final class SmallTables {
                 options.setCompression(CompressionType.DISABLE_COMPRESSION_OPTION); // use the level's compression
                 db.compactFiles(options, family, run, level.level(), 0, null);
             } catch (RocksDBException e) {
-                // A compaction has taken one of the files. After an error of the disk, the next write fails too.
-                LOG.debug("small table files are merged later", e);
+                // Usually a running compaction uses one of the files. If the disk failed, the next write reports it.
+                LOG.debug("could not merge small table files; a later merge will try again", e);
             }
         }
     }

@@ -45,7 +45,7 @@ final class Store implements ColumnFamily.Source, Closeable {
     private final Tuning tuning;
     private final long commitBytes;
 
-    /** The first transaction is the open one. */
+    /** The view that reads use. Its first transaction is {@link #open}, which collects the current changes. */
     private final AtomicReference<View> view;
 
     /** Requested checkpoints that are not taken yet, oldest first. */
@@ -64,8 +64,8 @@ final class Store implements ColumnFamily.Source, Closeable {
     private boolean isChanged;
     private boolean isCleared;
 
-    // Guarded by this. The number of the last transaction that was written to the memtables, flushed to table files,
-    // and dropped because the state was replaced.
+    // Guarded by this. Three transaction numbers: the last one written to the memtables, the last one flushed to table
+    // files, and the last one dropped because the state was replaced.
     private long written;
     private long flushed;
     private long dropped;
@@ -332,7 +332,7 @@ final class Store implements ColumnFamily.Source, Closeable {
         }
     }
 
-    /** Deletes a checkpoint, unless the directory may belong to another store by now. */
+    /** Deletes a checkpoint. Does nothing once this store is closed, because another store may own the directory. */
     void discard(Path checkpoint) {
         if (!isClosed) {
             StoreDirectory.discard(checkpoint);
@@ -344,12 +344,12 @@ final class Store implements ColumnFamily.Source, Closeable {
         return freezeBelow(new Transaction(open.number()));
     }
 
-    /** Includes the changes since the last commit. */
+    /** Like {@link #freeze}, but the view also includes the changes since the last commit. */
     FrozenState freezePresent() {
         return freezeBelow(open.copy());
     }
 
-    /** {@code newest} takes the place of the open transaction. */
+    /** Freezes the current view, with {@code newest} in place of the open transaction. */
     private FrozenState freezeBelow(Transaction newest) {
         // No newer commit can reach the database during this method, because only this thread starts commits.
         View present = view();

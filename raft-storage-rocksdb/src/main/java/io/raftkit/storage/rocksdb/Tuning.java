@@ -19,8 +19,8 @@ import org.rocksdb.TablePropertiesCollectorFactory;
 /** RocksDB's options for a state, and its share of the memory. Close it after its databases. */
 final class Tuning implements AutoCloseable {
     /**
-     * Members exchange table files in snapshots, so a newer RocksDB must not write its newer default. Another format or
-     * checksum needs a feature level.
+     * The table format is fixed, because members exchange table files in snapshots: a newer RocksDB must not write a
+     * format that other members cannot read. Changing the format or the checksum type requires a new feature level.
      */
     private static final int TABLE_FORMAT = 7;
 
@@ -71,7 +71,7 @@ final class Tuning implements AutoCloseable {
         options.setAtomicFlush(true)
                 .setAvoidFlushDuringShutdown(true)
                 .setWriteBufferSize(2 * chosen.commitBytes())
-                .setAllowConcurrentMemtableWrite(false) // the other path inserts sorted keys faster
+                .setAllowConcurrentMemtableWrite(false) // non-concurrent writes insert sorted keys faster
                 .setBytesPerSync(1 << 20); // a large sync would delay those of the Raft log
     }
 

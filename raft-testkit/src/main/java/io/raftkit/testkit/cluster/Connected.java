@@ -23,7 +23,10 @@ final class Connected {
         return nodes.stream().filter(node -> node.id().equals(id)).findFirst().orElseThrow();
     }
 
-    /** Whether these nodes are a majority by the configuration of one of them, or one has no configuration yet. */
+    /**
+     * Whether these nodes might elect a leader: they are a majority of the voters in the configuration of at least one
+     * of them, or one of them has no configuration yet.
+     */
     boolean mayElect() {
         return statuses.stream()
                 .map(status -> status.configuration().voters())
@@ -34,7 +37,10 @@ final class Connected {
         return 2 * statuses.stream().filter(each -> voters.contains(each.id())).count() > voters.size();
     }
 
-    /** The leader that all its members follow, except those with an empty log, which have no leader. */
+    /**
+     * The leader that has a connected majority and that all connected members follow. Members with an empty log are
+     * ignored, because they know no leader yet.
+     */
     Optional<NodeStatus> leader() {
         return statuses.stream()
                 .filter(status ->

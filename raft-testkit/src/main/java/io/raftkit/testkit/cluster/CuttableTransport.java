@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Any transport, which drops messages while either end is isolated, and all of them after {@link #cut}. */
+/** Wraps a transport. Drops a message if its sender or receiver is isolated, and all messages after {@link #cut}. */
 final class CuttableTransport implements Transport, RiskSource {
     private final NodeId self;
     private final Transport transport;
@@ -24,7 +24,7 @@ final class CuttableTransport implements Transport, RiskSource {
     private volatile boolean isCut;
     private volatile boolean isStarted;
 
-    /** {@code isolated} is shared by all nodes, and changes. */
+    /** Wraps {@code transport}. {@code isolated} is the cluster's live set of isolated nodes, shared by all nodes. */
     CuttableTransport(NodeId self, Transport transport, Set<NodeId> isolated) {
         this.self = self;
         this.transport = transport;

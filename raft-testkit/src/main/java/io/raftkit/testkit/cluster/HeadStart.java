@@ -10,10 +10,16 @@ import java.util.random.RandomGenerator;
  * early. A short timeout would do that, too, but would also depose leaders on a busy machine.
  */
 final class HeadStart implements RandomGenerator {
-    /** For one node. It mostly suffices for the others to become members, so that they can vote. */
+    /**
+     * The longest wait of the node that should win the first election. It is usually long enough for the other nodes to
+     * become members, so that they can vote.
+     */
     private static final Duration FAVOURITE = Duration.ofMillis(50);
 
-    /** For the others, in case the favourite was too early. Long enough that they rarely split the vote. */
+    /**
+     * The longest wait of the other nodes, which matters if the favourite stood for election too early. It is long
+     * enough that they rarely split the vote.
+     */
     private static final Duration OTHERS = Duration.ofSeconds(1);
 
     private volatile long limit;

@@ -86,7 +86,10 @@ record NodeRun<S>(RaftNode node, S stateMachine, CuttableTransport transport) {
         }
     }
 
-    /** The usual threads. Once the transport is cut, a leader that is closed does not wait for a successor. */
+    /**
+     * Event loops on ordinary threads. Once the transport is cut, they report the node as crashing, so that closing a
+     * leader does not wait for a leadership transfer.
+     */
     private static final class Loops implements SkippingLoops {
         private final EventLoops threads = new ThreadEventLoops();
         private final NodeId id;

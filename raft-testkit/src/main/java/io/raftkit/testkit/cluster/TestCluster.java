@@ -319,7 +319,8 @@ public final class TestCluster<S> implements AutoCloseable {
         Connected now = new Connected(
                 nodes().stream().filter(node -> !isolated.contains(node.id())).toList());
         if (!now.mayElect()) {
-            nodes.values().forEach(TestNode::requireNoFailure); // the more likely cause
+            // If a node has failed, report that instead: it is the likely reason for the missing majority.
+            nodes.values().forEach(TestNode::requireNoFailure);
             throw new AssertionError("there can be no leader, because no majority runs and is connected:\n" + this);
         }
         return now;
@@ -360,7 +361,7 @@ public final class TestCluster<S> implements AutoCloseable {
         }
     }
 
-    /** Returns what went wrong. Nodes crash, because each hand-over would only delay the end. */
+    /** Closes all nodes and returns the errors. Crashes them, because leadership transfers would only add delay. */
     private List<AssertionError> closeNodes() {
         isClosed = true;
         List<AssertionError> problems = new ArrayList<>();

@@ -19,10 +19,13 @@ final class TestNode<S> {
     private final NodeRecipe<S> recipe;
     private final Set<NodeId> isolated;
 
-    /** Null once it is closed by this class. Until then, the node may also have failed, or be closed by the test. */
+    /**
+     * The current run; null once this class has closed it. If not null, its node may still have failed or been closed
+     * by the test.
+     */
     private volatile @Nullable NodeRun<S> run;
 
-    /** The first failure of an earlier run that the test has not taken. */
+    /** The first failure of an earlier run, until the test accepts it through {@link #takeFailure}. */
     private volatile @Nullable Throwable earlierFailure;
 
     TestNode(NodeId id, List<Endpoint> members, NodeRecipe<S> recipe, Set<NodeId> isolated) {
@@ -116,7 +119,7 @@ final class TestNode<S> {
         }
     }
 
-    /** The failure, which then counts as expected. Closes the node if it is its present run that has failed. */
+    /** Returns the node's failure, if any, which then counts as expected. Closes the current run if it has failed. */
     synchronized Optional<Throwable> takeFailure() {
         Optional<Throwable> failure = failure();
         if (failure.isPresent()) {

@@ -46,7 +46,7 @@ final class ChildProcess implements AutoCloseable {
         process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:+IgnoreUnrecognizedVMOptions",
-                        "-XX:TieredStopAtLevel=1", // it lives for less than a second
+                        "-XX:TieredStopAtLevel=1", // starts faster; the child lives for less than a second
                         "-cp",
                         System.getProperty("java.class.path"),
                         ChildProcess.class.getName(),
@@ -75,7 +75,7 @@ final class ChildProcess implements AutoCloseable {
         return report.get();
     }
 
-    /** Kills the child after a time, and returns the last of its further reports. */
+    /** Kills the child after {@code micros} microseconds, and returns its last report; empty if it sent no new one. */
     Optional<String> killAfter(int micros) throws IOException {
         CompletableFuture.delayedExecutor(micros, TimeUnit.MICROSECONDS).execute(() -> {
             isKilled = true;
@@ -135,7 +135,7 @@ final class ChildProcess implements AutoCloseable {
         }
     }
 
-    /** Runs a child, with the arguments of the constructor. */
+    /** The child's entry point. The arguments are the program class, the contract class, the directory and a number. */
     public static void main(String[] arguments) throws Exception {
         ThreadGroup printer = Thread.currentThread().getThreadGroup();
         Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {

@@ -35,7 +35,10 @@ abstract class ClaimingContract extends RunnerCheck {
     /** The store that the test uses, claimed by {@link #SELF}. */
     SnapshotStore opened;
 
-    /** Why the first store of a test has refused its claim, which shows that {@link #open} claims; else null. */
+    /**
+     * The exception with which the first store of a test refused its claim; null if it accepted. A refusal indicates
+     * that {@link #open} has already claimed the store.
+     */
     private @Nullable Exception refusedFirstClaim;
 
     abstract SnapshotStore open() throws IOException;
@@ -79,7 +82,10 @@ abstract class ClaimingContract extends RunnerCheck {
         }
     }
 
-    /** The contract of 0.2.0 made no claim, so a test may make it in {@link #open}. */
+    /**
+     * Opens and claims the store. A subclass written for 0.2.0, whose contract did not call {@code claim}, may claim
+     * the store itself in {@link #open}; the second claim then fails, and the store is reopened without it.
+     */
     @BeforeEach
     final void openFirstStore() throws IOException {
         refusedFirstClaim = null;
@@ -127,7 +133,8 @@ abstract class ClaimingContract extends RunnerCheck {
     @Test
     void twoRunningNodesDoNotShareAPlace() throws IOException {
         assumeAPlaceOutsideTheStore();
-        for (int attempt = 1; attempt <= 2; attempt++) { // closing the refused store must not free the place
+        // Two attempts, because closing the refused store must not release the first node's claim.
+        for (int attempt = 1; attempt <= 2; attempt++) {
             Optional<SnapshotStore> other = claimedBy(EXCLUSIVE, GroupId.DEFAULT, NodeId.of("n2"));
             if (other.isPresent()) {
                 ExpectedSnapshot own = ExpectedSnapshot.take(opened, 10, 100);
@@ -152,7 +159,10 @@ abstract class ClaimingContract extends RunnerCheck {
         checkStrangersAreRefused(receiveWhole(10));
     }
 
-    /** A store that answers with the present incarnation would let another cluster's snapshot replace the log. */
+    /**
+     * If {@code incarnationOf} returned the node's current incarnation instead of the one that stored the snapshot, a
+     * snapshot of another cluster could replace the log.
+     */
     @Test
     void aSnapshotKeepsTheIncarnationThatStoredIt() throws IOException {
         Incarnation writer = new Incarnation(new UUID(1, 1));
@@ -205,7 +215,10 @@ abstract class ClaimingContract extends RunnerCheck {
         checkUnharmed(own);
     }
 
-    /** Two nodes cannot come upon the same heap object by a wrong setting, as they can upon a directory or a table. */
+    /**
+     * Skips the test if the snapshots are on the heap. A wrong setting can make two nodes share a directory or a table,
+     * but not a heap object.
+     */
     @SuppressWarnings("ReferenceEquality") // the same object is meant
     private void assumeAPlaceOutsideTheStore() throws IOException {
         assumeClaimsCanBeTested();
@@ -215,7 +228,7 @@ abstract class ClaimingContract extends RunnerCheck {
         assumeTrue(opened != first, "the snapshots are in the store object itself");
     }
 
-    /** A store that another node has claimed; empty if it was refused. */
+    /** Opens the store and claims it for {@code node} of {@code group}; empty if the store refuses. */
     final Optional<SnapshotStore> claimedBy(Guarantee guarantee, GroupId group, NodeId node) {
         SnapshotStore store;
         try {

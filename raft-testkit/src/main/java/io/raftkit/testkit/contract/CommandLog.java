@@ -33,7 +33,9 @@ record CommandLog(long seed, List<Entry> entries, List<Bytes> queries) {
      * @param ended the end of a session in an entry before the command; null if there is none
      */
     record Entry(@Nullable ApplyContext ended, ApplyContext context, Bytes command) {
-        /** An entry without a session gives way to a timer that is due. */
+        /**
+         * The command to apply. If this entry has no session and a timer is due, the timer's command replaces its own.
+         */
         Bytes commandFor(StateMachine machine) {
             return context.session() != 0
                     ? command
@@ -43,7 +45,7 @@ record CommandLog(long seed, List<Entry> entries, List<Bytes> queries) {
                             .orElse(command);
         }
 
-        /** An entry after this one, without a session, and not before this time. */
+        /** The next entry, with the command {@code other}, no session, and a time of at least {@code timestamp}. */
         Entry then(long timestamp, Bytes other) {
             return new Entry(
                     null,
@@ -65,7 +67,7 @@ record CommandLog(long seed, List<Entry> entries, List<Bytes> queries) {
             return machine.apply(with(context, publisher, context.checked()), commandFor(machine));
         }
 
-        /** This entry as one whose command has passed {@link StateMachine#check}. */
+        /** A copy of this entry whose context tells the state machine that the command was checked as given. */
         Entry as(StateMachine.Checked checked) {
             return new Entry(ended, with(context, context.publisher(), checked), command);
         }
@@ -137,7 +139,7 @@ record CommandLog(long seed, List<Entry> entries, List<Bytes> queries) {
                 }
                 if (client > 0 && sessions[client] == 0) {
                     last = following(last, 0);
-                    sessions[client] = last.index(); // the entry that opens it
+                    sessions[client] = last.index(); // the id is the index of the entry that opens the session
                 }
                 last = advance(sessions[client], i < unversioned ? 0 : applicationVersion);
                 entries.add(new Entry(ended, last, commands.apply(random)));

@@ -11,7 +11,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Two servers that reach each other, and the checks of {@link TransportContract} about all but their messages. */
+/**
+ * Two connected servers, with the checks of {@link TransportContract} for the transport's event loop, closing, payload
+ * limit, reachability and link status.
+ */
 final class ConnectedPair {
     private static final Guarantee LOOP =
             new Guarantee("the loop of openLoop runs tasks, delivers the messages, and ends with close");

@@ -50,7 +50,10 @@ record DirectoryImage(Map<String, byte[]> files, Set<String> directories, Map<St
         }
     }
 
-    /** Adds to {@code stamps} what distinguishes each file from an earlier one with the same name and content. */
+    /**
+     * Reads a directory. Adds each file's inode and modification time to {@code stamps}, so that the caller notices a
+     * file that was replaced by one with the same name and content.
+     */
     private static DirectoryImage read(Path directory, List<String> stamps) throws IOException {
         DirectoryImage image = new DirectoryImage(new TreeMap<>(), new TreeSet<>(), new TreeMap<>());
         for (Path path : tree(directory)) {
@@ -60,7 +63,8 @@ record DirectoryImage(Map<String, byte[]> files, Set<String> directories, Map<St
             if (found.isSymbolicLink()) {
                 image.links.put(name, Files.readSymbolicLink(path));
             } else if (found.isRegularFile()) {
-                // A lock file is empty. Windows refuses to read it, and POSIX releases the lock afterwards.
+                // Do not open empty files, which may be lock files. Windows refuses to read a locked file, and on
+                // POSIX, closing the file would release the store's lock.
                 image.files.put(name, found.size() == 0 ? new byte[0] : Files.readAllBytes(path));
             } else if (found.isDirectory() && !path.equals(directory)) {
                 image.directories.add(name);

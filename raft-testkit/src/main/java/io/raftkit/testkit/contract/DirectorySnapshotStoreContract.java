@@ -329,7 +329,7 @@ public abstract class DirectorySnapshotStoreContract extends SnapshotStoreContra
         }
     }
 
-    /** Claims a damaged store, which may refuse: the damage may be in the name of its owner. */
+    /** Claims a damaged store and returns whether it refused. It may refuse, as its owner's name may be damaged. */
     private boolean isRefused(SnapshotStore store) {
         try {
             claimUnlessClaimed(store);
@@ -339,7 +339,7 @@ public abstract class DirectorySnapshotStoreContract extends SnapshotStoreContra
         }
     }
 
-    /** Opens the store anew, so that no read has found the damage before. */
+    /** Checks that the verifier finds the damage by itself, in a newly opened store that nothing has read yet. */
     private void checkDamageVerified(Path directory, List<ExpectedSnapshot> taken) {
         try (SnapshotStore store = open(directory)) {
             if (!isRefused(store)) {

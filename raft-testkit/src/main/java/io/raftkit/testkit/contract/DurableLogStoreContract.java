@@ -128,7 +128,10 @@ public abstract class DurableLogStoreContract extends LogStoreContract {
         disk.log().close();
     }
 
-    /** A node that has read an entry acknowledges it without writing it again, and relies on its recovered vote. */
+    /**
+     * Whatever recovery returns must be durable: a node acknowledges recovered entries without writing them again, and
+     * relies on its recovered vote.
+     */
     @Test
     void recoveredDataIsDurableAfterAKill() {
         long changes = changesOfTheScript();

@@ -281,7 +281,7 @@ public abstract class DurableStateMachineContract extends StateMachineContract {
         }
     }
 
-    /** Many stores write by themselves when a buffer is full, or after some time. */
+    /** Uncommitted commands must not survive a kill, although many stores flush on a full buffer or on a timer. */
     @Test
     void manyCommandsWithoutACommitLeaveNoTrace() {
         var source = new CommandLog.Source(1, applicationVersion(), this::anyCommand, this::anyQuery);
@@ -295,7 +295,10 @@ public abstract class DurableStateMachineContract extends StateMachineContract {
                         running -> running.applyUntilCommitIsDue(source, commandsWithoutCommit(), COMMIT_INTERVAL));
     }
 
-    /** Many stores commit when they are closed. The node would apply those commands a second time. */
+    /**
+     * Many stores commit when they are closed. A state machine must not: the position would be out of date, and the
+     * node would apply the last commands a second time.
+     */
     @Test
     void closingDoesNotCommit() {
         CommandLog log = log(1, 2 * StateOnDisk.MAX_COMMANDS);

@@ -41,7 +41,7 @@ final class KillChecks {
         });
     }
 
-    /** Both a state with commits and a new one are replaced. */
+    /** Simulates kills during a restore, once over a state that has commits and once over a new, empty state. */
     void killWhileRestoring(Bytes captured, CommandLog other) {
         StateOnDisk used = contract.newState();
         used.runWithoutFaults(running -> running.play(contract.log(1), new SplittableRandom(1)));
@@ -77,7 +77,10 @@ final class KillChecks {
         return kills.get(random.nextInt(kills.size()));
     }
 
-    /** A real disk cannot be made to fail, but a store can create and rename no file while its directory is away. */
+    /**
+     * Makes commits fail, and checks the state afterwards. A test cannot make a real disk fail, so it moves the store's
+     * directory away during the commit: the store can then neither create nor rename files.
+     */
     void failCommits() {
         for (int earlier = 0; earlier < FAILING_COMMITS; earlier++) {
             StateOnDisk state = contract.newState();
@@ -103,7 +106,7 @@ final class KillChecks {
             return;
         }
         try {
-            Files.createFile(directory); // or the store could create the directory again
+            Files.createFile(directory); // a file in its place keeps the store from recreating the directory
             commit.finish();
         } finally {
             putBack(away, directory);

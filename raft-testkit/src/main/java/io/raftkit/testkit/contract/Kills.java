@@ -20,14 +20,19 @@ import java.util.function.Consumer;
  * calls. Which moments it catches depends on timing, but a correct store survives a kill at any of them.
  */
 final class Kills {
-    /** The size of the sample that is kept of the images during calls: checking one opens the store three times. */
+    /**
+     * How many of the images taken during calls are kept. Checking an image is slow: it opens the store three times.
+     */
     private static final int DURING_CALLS = 16;
 
     private static final long PAUSE_NANOS = 50_000;
 
-    /** What a killed process has left, and what it had promised. */
+    /** The files that a killed process left, and the commits that the next process may validly recover from them. */
     record Kill(String when, DirectoryImage image, StateOnDisk.Moment moment) {
-        /** Whether the next process must pass the check of {@code other} if it passes this one. */
+        /**
+         * Whether checking this kill makes it unnecessary to check {@code other}: both left the same files, and
+         * {@code other} allows every state that this kill allows.
+         */
         boolean covers(Kill other) {
             return other.moment.possible().containsAll(moment.possible()) && image.isSameAs(other.image);
         }
@@ -74,7 +79,7 @@ final class Kills {
         return all;
     }
 
-    /** Waits for a moment in which the threads of the store, such as those that compact, change no file. */
+    /** Takes an image after a step, retrying until the store's background threads change no file during the copy. */
     private void afterStep() {
         String when = "killed after step " + steps++;
         CompletableFuture<Boolean> isLate =
@@ -116,7 +121,7 @@ final class Kills {
         }
     }
 
-    /** Empty if the files or the promises have changed meanwhile. */
+    /** Takes an image of the directory; empty if its files or the expected commits changed during the copy. */
     private Optional<Kill> take(String when) {
         StateOnDisk.Moment moment = state.moment();
         try {

@@ -39,7 +39,7 @@ final class LargeSnapshot {
         checkReading(5 << 20, LENGTH - 70_000);
     }
 
-    /** The transfer is interrupted once. */
+    /** Receives the large snapshot. The transfer is interrupted once, by closing and reopening the store. */
     void checkReceiving() {
         int piece = 256 << 10;
         try {

@@ -84,7 +84,10 @@ final class LogConnectionChecks {
         log.loop().passTime(); // a store may reconnect after a pause
     }
 
-    /** Plays the script until the connection has broken. A later write would replace a lost vote, and hide the loss. */
+    /**
+     * One run of the script, in which the connection breaks at a given step. The run stops there, because a later write
+     * would store a lost vote again and so hide the loss.
+     */
     private final class Trial {
         private final Path directory = test.newDirectory();
         private final boolean reads;
@@ -92,7 +95,9 @@ final class LogConnectionChecks {
         private @Nullable String broken;
         private @Nullable Throwable failureOfHook;
 
-        /** If {@code reads}, a reader is the first to meet the broken connection. */
+        /**
+         * Breaks the connection at {@code step}. If {@code reads} is true, a read is the first call after the break.
+         */
         Trial(int step, boolean reads) {
             this.stepsLeft = step;
             this.reads = reads;
@@ -158,7 +163,8 @@ final class LogConnectionChecks {
             broken = where;
             try {
                 test.breakStoreConnection(directory);
-            } catch (Exception | AssertionError e) { // the store would take it for its own failure, which is allowed
+            } catch (Exception | AssertionError e) {
+                // Report this later. Thrown here, it would look like a failure of the store, which the check allows.
                 failureOfHook = e;
             }
             return true;

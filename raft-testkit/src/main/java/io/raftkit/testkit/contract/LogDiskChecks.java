@@ -60,7 +60,7 @@ final class LogDiskChecks {
                 .isZero();
     }
 
-    /** An operator may still repair the log, or find out from it what is lost. */
+    /** A store must not change a damaged log, so that an operator can still repair it or find out what was lost. */
     void aDamagedLogStaysAsItIs() {
         LogWorkload.play(disk.log());
         disk.log().close();

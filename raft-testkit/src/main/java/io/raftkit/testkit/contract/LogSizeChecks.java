@@ -83,7 +83,10 @@ final class LogSizeChecks {
         }
     }
 
-    /** A column may cut a long text, take "007" for a number, or take no bytes for null. */
+    /**
+     * Stores values that a database column may alter: a long text that it may truncate, "007" that it may read as a
+     * number, and an empty payload that it may read as null.
+     */
     void unusualValues() {
         long term = 0;
         for (String candidate : List.of("Node-" + "x".repeat(59), "007", "null")) {

@@ -325,7 +325,7 @@ public abstract class LogStoreContract extends RunnerCheck {
                 .allMatch(entry -> entry.index() == 1);
     }
 
-    /** The store may skip what the state contains, but the node needs all that follows it. */
+    /** Recovery may skip the entries that the state on disk has applied, but must return everything after them. */
     @Test
     void aStoreOpensBehindAStateOnDisk() {
         Path directory = newDirectory();

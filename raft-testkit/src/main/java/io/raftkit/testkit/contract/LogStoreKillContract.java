@@ -79,7 +79,10 @@ public abstract class LogStoreKillContract extends RunnerCheck {
         assertThat(acknowledged).as("writes that were acknowledged").isGreaterThan(kills);
     }
 
-    /** A kill at a random moment rarely finds a change that only the next one commits. */
+    /**
+     * Finds a store that leaves one kind of write uncommitted until the next write. A kill at a random moment would
+     * rarely fall between the two.
+     */
     @Test
     void eachKindOfWriteSurvivesAKillDirectlyAfterIt() throws IOException {
         Path directory = Files.createDirectory(parent.resolve("store"));
@@ -98,7 +101,10 @@ public abstract class LogStoreKillContract extends RunnerCheck {
                 .hasSize(1);
     }
 
-    /** Needs no kill, but real files: a database cannot run {@link DurableLogStoreContract}. */
+    /**
+     * This test kills no process. It is here because it needs real files: a store in a database cannot run the damage
+     * tests of {@link DurableLogStoreContract}.
+     */
     @Test
     void aDamagedEntryIsReported() throws IOException {
         Path directory = Files.createDirectory(parent.resolve("store"));
@@ -119,7 +125,10 @@ public abstract class LogStoreKillContract extends RunnerCheck {
         }
     }
 
-    /** A test may inspect the files in {@link #open}, and find the damage before the store does. */
+    /**
+     * Opens the store, and treats any failure as a refusal of the damaged log. A subclass may inspect the files in
+     * {@link #open}, and so find the damage before the store does.
+     */
     private LogStore openOrRefuse(Path directory) {
         try {
             return open(directory);

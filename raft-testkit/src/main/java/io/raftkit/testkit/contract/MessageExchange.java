@@ -38,7 +38,10 @@ final class MessageExchange {
     private static final int ATTEMPTS = 20;
     private static final int POLLS_PER_RESEND = 40;
 
-    /** The first message often comes before its connection is open, and is dropped: these polls resend earlier. */
+    /**
+     * The polls at which a message is resent in addition to the regular interval. The first message is often dropped
+     * because its connection is not open yet.
+     */
     private static final Set<Integer> EARLY_RESENDS = Set.of(3, 8, 20);
 
     /**

@@ -9,8 +9,8 @@ import io.raftkit.spi.SnapshotStore;
 import java.io.IOException;
 
 /**
- * Checks the methods of a snapshot store that do nothing by default. A check is skipped if the first call has no effect:
- * a wrapper may pass it on to a store of an earlier release.
+ * Checks the optional methods of a snapshot store, which do nothing by default. A check is skipped if the first call
+ * has no effect, because a wrapper may delegate the call to a store that was written for an earlier release.
  */
 final class OptionalSnapshotChecks {
     static final Guarantee NOTED = new Guarantee("note() returns the last note that was saved");

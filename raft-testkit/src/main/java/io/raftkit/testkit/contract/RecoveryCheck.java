@@ -37,7 +37,7 @@ record RecoveryCheck(List<LogModel> allowed, List<LogModel> overwritten, long co
                 && index <= Math.max(candidate.base().index(), most);
     }
 
-    /** The guarantee that a log which is not allowed violates. */
+    /** Describes, for a failure message, which guarantee the recovered log {@code found} violates. */
     String explain(LogModel found) {
         String finding = base(found);
         if (finding == null) {

@@ -46,7 +46,7 @@ final class ReplicaBesideNeighbour implements LogStore, RiskSource, Verifiable {
         this.random = random;
     }
 
-    /** The group of the context stands for the deployment. */
+    /** Recovers the shared log and both replicas. The context's group id also serves as the deployment's name. */
     @Override
     public RecoveredLog recover(Context context) {
         shared.recover(
@@ -86,7 +86,10 @@ final class ReplicaBesideNeighbour implements LogStore, RiskSource, Verifiable {
         return stage;
     }
 
-    /** The indexes are close to those of the replica, so that a change of the wrong log has an effect. */
+    /**
+     * Changes the neighbour's log. Its indexes stay close to those of the replica under test, so that the test notices
+     * if the store applies a change to the wrong replica.
+     */
     private void changeNeighbour() {
         LogStore other = Objects.requireNonNull(neighbour);
         steps++;

@@ -22,7 +22,9 @@ abstract class RunnerCheck {
         return List.of();
     }
 
-    /** Notes the methods that wrappers in {@code adapter} drop, and returns it. */
+    /**
+     * Adds the methods that wrappers in {@code adapter} fail to delegate to the gap report; returns {@code adapter}.
+     */
     final <T> T inspected(T adapter) {
         gapsOfAdapter.addAll(Wrappers.droppedIn(adapter));
         return adapter;

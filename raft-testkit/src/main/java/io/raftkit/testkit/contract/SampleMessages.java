@@ -62,7 +62,10 @@ final class SampleMessages {
                 responses(EnumSet.range(Outcome.APPLIED, Outcome.UNKNOWN))));
     }
 
-    /** The additions of 0.2.0, which a transport must carry if it carries levels. This list never grows. */
+    /**
+     * The messages and fields added in 0.2.0. A transport that carries feature levels must carry these too. This list
+     * never grows.
+     */
     static List<Message> addedWithLevels() {
         List<Message> withFields = List.of(
                 new Message.AppendEntries(53, 55, new LogId(1, 9), entries(EntryType.SESSION), 8),
@@ -80,7 +83,7 @@ final class SampleMessages {
         return join(List.of(withFields, responses(EnumSet.range(Outcome.TOO_LONG, Outcome.UNREACHABLE))));
     }
 
-    /** A response that has no other addition than these levels. */
+    /** An AppendEntries response that announces these feature levels, and uses no other field added after 0.1.0. */
     static Message announcing(Levels levels) {
         return new Message.AppendEntriesResponse(1, 2, true, PLACE, 3, LIFE, "", levels, false, false, 0);
     }

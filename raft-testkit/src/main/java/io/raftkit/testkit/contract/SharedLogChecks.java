@@ -207,7 +207,10 @@ final class SharedLogChecks {
         }
     }
 
-    /** Returns whether the script has ended before the power failed. */
+    /**
+     * Runs the script with a power failure after {@code cut} disk changes, and checks the recovered store. Returns
+     * whether the script finished before the power failed.
+     */
     private boolean crashAt(long cut, String kept, Consumer<CrashFileSystem> crash) {
         CrashFileSystem files = contract.emptyDisk();
         SharedLogUnderTest log = in(files.directory("store"));

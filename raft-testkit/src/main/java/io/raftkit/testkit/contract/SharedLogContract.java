@@ -23,7 +23,7 @@ public abstract class SharedLogContract extends LogStoreContract {
      */
     protected abstract SharedLog openShared(Path directory);
 
-    /** One replica of {@link #openShared}, beside another one that changes with each of its changes. */
+    /** Returns one replica of {@link #openShared}. Each change to it also changes a second replica in that store. */
     @Override
     protected final LogStore open(Path directory) {
         return checks.replicaIn(directory);

@@ -6,7 +6,7 @@ import io.raftkit.error.StorageException;
 import io.raftkit.spi.SnapshotStore;
 import java.io.IOException;
 
-/** Breaks the connection of a snapshot store. One snapshot may fail each time. */
+/** Breaks the connection of a snapshot store. After each break, one snapshot may fail, but the next must succeed. */
 final class SnapshotConnectionChecks {
     private static final Guarantee RECONNECTS =
             new Guarantee("a snapshot store reconnects, because a node keeps running when its snapshots fail");

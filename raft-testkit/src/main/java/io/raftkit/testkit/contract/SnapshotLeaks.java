@@ -42,7 +42,9 @@ final class SnapshotLeaks {
         this.state = ExpectedSnapshot.state(length, 1);
     }
 
-    /** A node runs for months, so it is not enough to clean up at the start. */
+    /**
+     * Checks that a store frees space while it stays open. A node runs for months, so cleanup at startup is too late.
+     */
     void checkWhileOpen() throws IOException {
         try (SnapshotStore store = claimed.run()) {
             checkLevelsOff("committed, replaced and aborted snapshots", () -> {
@@ -61,7 +63,9 @@ final class SnapshotLeaks {
         }
     }
 
-    /** {@code kill} ends a process while it writes a snapshot. */
+    /**
+     * Checks that a store frees what a killed process left. {@code kill} kills a process that is writing a snapshot.
+     */
     void checkAfter(Step<?> kill) throws IOException {
         checkLevelsOff("a kill during a snapshot, and the next snapshot", () -> {
             kill.run();

@@ -273,7 +273,7 @@ public abstract class SnapshotStoreContract extends ReceivingContract {
                         Bytes.wrap(source.readAllBytes()).equals(first.state()),
                         "Another snapshot at the same index replaced it, and the stream returns other bytes");
             } catch (IOException itIsGone) {
-                // As for any snapshot that was deleted.
+                // Allowed: the snapshot was replaced, and reading a deleted snapshot may fail.
             }
         }
         checkLatest(second);

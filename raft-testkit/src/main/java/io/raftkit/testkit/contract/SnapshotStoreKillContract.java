@@ -120,7 +120,10 @@ public abstract class SnapshotStoreKillContract extends RunnerCheck {
         }
     }
 
-    /** Needs no kill, but real files: a database cannot run {@link DirectorySnapshotStoreContract}. */
+    /**
+     * This test kills no process. It is here because it needs real files: a store in a database cannot run the damage
+     * tests of {@link DirectorySnapshotStoreContract}.
+     */
     @Test
     void aDamagedStateIsReported() throws IOException {
         ExpectedSnapshot taken;
@@ -169,7 +172,8 @@ public abstract class SnapshotStoreKillContract extends RunnerCheck {
         assumeTrue(
                 occupiedBytes(directory) > empty + BOOKKEEPING_BYTES,
                 "the size of the store is unknown: override occupiedBytes()");
-        try (SnapshotStore store = claimed(directory)) { // freeing it later would hide a leak in that round
+        // Replace the large snapshot now. If it were freed during the leak check, that could hide a leak.
+        try (SnapshotStore store = claimed(directory)) {
             ExpectedSnapshot.take(store, 1, 10);
         }
         var gauge = new SnapshotLeaks.Gauge(() -> occupiedBytes(directory), "bytes", BOOKKEEPING_BYTES);
@@ -197,7 +201,7 @@ public abstract class SnapshotStoreKillContract extends RunnerCheck {
         return new ChildProcess(SnapshotWriterProcess.class, this, directory(), mode);
     }
 
-    /** Returns the last report. */
+    /** Starts a child process, kills it at a random moment, and returns the last number that it reported. */
     private long killAtRandom(int mode, Random lifetimes) throws IOException {
         try (ChildProcess child = start(mode)) {
             String first = child.firstReport();
@@ -206,7 +210,7 @@ public abstract class SnapshotStoreKillContract extends RunnerCheck {
         }
     }
 
-    /** Returns the index of the last commit. */
+    /** Starts a child process, kills it after its first report, and returns the index of its last commit. */
     private long killWhenStopped(int mode) throws IOException {
         try (ChildProcess child = start(mode)) {
             return Long.parseLong(child.firstReport());

@@ -16,7 +16,7 @@ import java.util.UUID;
 final class SnapshotWriterProcess implements ChildProcess.Program {
     static final Incarnation INCARNATION = new Incarnation(new UUID(7, 7));
 
-    /** More than a store is likely to hold back in a buffer. */
+    /** The bytes written to a snapshot that is left unfinished: more than a store is likely to hold in a buffer. */
     static final int UNFINISHED_BYTES = 6 << 20;
 
     /** Reports the index of each commit. */
@@ -36,7 +36,7 @@ final class SnapshotWriterProcess implements ChildProcess.Program {
 
     static final Bytes NOTE = Bytes.utf8("saved by the child");
 
-    /** Most are small, so that many kills hit a commit. */
+    /** The snapshot for an index. Most are small, so that commits are frequent and many kills interrupt one. */
     static ExpectedSnapshot snapshotAt(long index) {
         return ExpectedSnapshot.expected(index, index % 5 == 0 ? 2_500_000 : 70_000);
     }

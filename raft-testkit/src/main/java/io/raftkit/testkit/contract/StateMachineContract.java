@@ -100,7 +100,11 @@ public abstract class StateMachineContract extends RunnerCheck {
         return false;
     }
 
-    /** Whether queries show the command of a timer even if nothing was due; false unless overridden. */
+    /**
+     * Whether query results may change when a timer's command is applied although no timer is due, for example because
+     * the state counts all commands. If true, the tests do not compare queries after such a command. False unless
+     * overridden.
+     */
     protected boolean queriesShowIgnoredCommands() {
         return false;
     }
@@ -175,7 +179,10 @@ public abstract class StateMachineContract extends RunnerCheck {
         });
     }
 
-    /** Nodes of different versions are told different things about the same command. */
+    /**
+     * For the same command, one node may see {@code Checked.YES} and a node of a later application version
+     * {@code Checked.BY_EARLIER_VERSION}. The command must have the same effect on both.
+     */
     @Test
     void aCheckedCommandHasTheSameEffectWhicheverVersionCheckedIt() {
         forEachLog(log -> {
@@ -265,7 +272,8 @@ public abstract class StateMachineContract extends RunnerCheck {
                 checkContinuation(StateMachineUnderTest.RESTORES, log, moment, restored);
             }
             int half = log.length() / 2;
-            StateMachineUnderTest overdue = machine(); // all restored deadlines come before a new one is set
+            // After a long pause, the restored timers are already overdue when the next command is applied.
+            StateMachineUnderTest overdue = machine();
             overdue.restore(stateAfter(log, half));
             checkContinuation(StateMachineUnderTest.RESTORES, log.withPauseAt(half), half, overdue);
         });

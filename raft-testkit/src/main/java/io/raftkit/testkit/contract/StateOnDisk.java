@@ -75,7 +75,9 @@ final class StateOnDisk {
         return moment;
     }
 
-    /** Puts back the files that a kill has left. They keep their place, because a store may have recorded it. */
+    /**
+     * Puts back the files that a kill has left. Uses the same directory, because a store may have recorded its path.
+     */
     void returnTo(Kills.Kill kill) {
         try {
             kill.image().writeTo(directory);
@@ -200,7 +202,7 @@ final class StateOnDisk {
         }
     }
 
-    /** Commits, with something around the slow part. */
+    /** Commits the state. {@code around} wraps the commit, so that a test can act before and after its disk writes. */
     void commitWith(UnaryOperator<DurableStateMachine.Commit> around) {
         Pending pending = commit();
         finish(new Pending(around.apply(pending.commit()), pending.state()));
@@ -327,7 +329,10 @@ final class StateOnDisk {
         closeOthers();
     }
 
-    /** The commands that a node applies again. Their results show traces that random queries are unlikely to find. */
+    /**
+     * The commands that were applied after {@code state} and lost in the crash, which a node applies again. If the
+     * store kept a part of their effects, their results reveal that more reliably than random queries do.
+     */
     private List<CommandLog.Entry> lostAfter(Committed state) {
         int kept = state.commands().size();
         boolean isEarlier =

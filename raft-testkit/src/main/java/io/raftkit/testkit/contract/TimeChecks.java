@@ -37,7 +37,10 @@ final class TimeChecks {
 
     private TimeChecks() {}
 
-    /** Fires the timers that half of the log leaves behind: early, on time, and again. */
+    /**
+     * Applies at least half of the log, until a timer is pending. Then applies each timer's command before it is due,
+     * when it is due, and once more afterwards.
+     */
     static void checkTimers(CommandLog log, StateMachineUnderTest machine, List<Bytes> queries) {
         for (int i = 0; i < log.length(); i++) {
             CommandLog.Entry last = log.entries().get(i);
@@ -51,7 +54,7 @@ final class TimeChecks {
         }
     }
 
-    /** Returns the last entry that was applied. */
+    /** Applies the next timer's command early, on time and once more. Returns the last entry that it applied. */
     private static CommandLog.Entry fire(
             CommandLog log, StateMachineUnderTest machine, List<Bytes> queries, CommandLog.Entry before) {
         TimedCommand<Bytes> timer = machine.nextTimer().orElseThrow();
@@ -88,9 +91,13 @@ final class TimeChecks {
     }
 
     /**
-     * A deadline by the system clock never comes in a test, so no result shows it. But the log is of the year 2001: a
-     * time near the present is from that clock, unless a server that applies the commands later has it too. One that
-     * differs between two captures of one state only says when they were taken.
+     * Checks that the state holds no time from the system clock. Such a deadline never expires during a test, so no
+     * result would reveal it.
+     *
+     * <p>The log's timestamps are from 2001, so a time near the present in a captured state is suspect. It is ignored
+     * if a server that applies the same commands later has it too, because it then does not come from the clock. It is
+     * also ignored if it differs between two captures of the same state, because it then only records the time of the
+     * capture.
      */
     static void checkNoSystemTime(CommandLog log, Supplier<StateMachineUnderTest> machines) {
         long now = System.currentTimeMillis();

@@ -162,7 +162,10 @@ public abstract class TransportContract extends RunnerCheck {
         }
     }
 
-    /** An encoding for 0.1.0 leaves the levels out, so its cluster begins no feature that needs later fields. */
+    /**
+     * Whether the transport delivers the feature levels in a message. An encoding written for 0.1.0 drops them, so its
+     * cluster never activates a feature that needs newer fields.
+     */
     private boolean carriesLevels(TransportPeer from, TransportPeer to) {
         var whole = new DeliveryChecks.Delivery(
                 from.id(), to.id(), MessageExchange.envelope(SampleMessages.announcing(new Levels(1, 2))));
@@ -382,7 +385,7 @@ public abstract class TransportContract extends RunnerCheck {
         exchange.awaitAnyDelivery(THREADS, three, two);
     }
 
-    /** The common pool may have a single thread, which other tests use too. */
+    /** Runs a task on a new thread. The common pool may have only one thread, which other tests also use. */
     private static void onOwnThread(Runnable task) {
         Thread thread = new Thread(task);
         thread.setDaemon(true);
@@ -428,7 +431,7 @@ public abstract class TransportContract extends RunnerCheck {
         exchange.awaitBothWays(MOVED, one, moved);
     }
 
-    /** By its outdated address, n1 takes n3 for n2. */
+    /** Both servers have outdated addresses for each other, and n3 now listens at the address that n1 has for n2. */
     @Test
     void serversThatHaveAllMovedAreFoundByHints() {
         assumeTrue(triesHintedAddresses(), "this transport ignores hints");

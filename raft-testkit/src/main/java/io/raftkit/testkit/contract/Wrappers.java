@@ -56,7 +56,7 @@ public final class Wrappers {
             Stream<String> defaults = Stream.of(port.getDeclaredMethods())
                     .filter(method -> method.isDefault() && overrides(inner, method) && !overrides(outer, method))
                     .map(Method::getName);
-            // A node finds the further interfaces of a state machine by wrappedStateMachines().
+            // This wrapper need not implement optional interfaces: a node finds them through wrappedStateMachines().
             if (outer instanceof StateMachine machine
                     && !machine.wrappedStateMachines().isEmpty()) {
                 return defaults;
@@ -128,7 +128,10 @@ public final class Wrappers {
         return found;
     }
 
-    /** A {@link BlockingLogStore} has a verifier to lose only if its log has one. */
+    /**
+     * Whether an adapter offers an optional interface. A {@link BlockingLogStore} counts as {@link Verifiable} only if
+     * its log is.
+     */
     private static boolean offers(Object adapter, Class<?> type) {
         return (type == Verifiable.class && adapter instanceof BlockingLogStore)
                 ? blockingLogOf(adapter).filter(type::isInstance).isPresent()

@@ -82,7 +82,7 @@ final class CrashPath implements Path {
     @Override
     public Path subpath(int from, int to) {
         if (from < 0 || to > names.size() || from >= to) {
-            throw new IllegalArgumentException(this + " has no names " + from + " to " + to);
+            throw new IllegalArgumentException(this + " has no subpath from index " + from + " to " + to);
         }
         return with(false, names.subList(from, to));
     }

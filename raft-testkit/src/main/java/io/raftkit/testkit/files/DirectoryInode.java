@@ -15,7 +15,7 @@ final class DirectoryInode extends Inode {
     private final SortedMap<String, Inode> seen = new TreeMap<>();
     private final SortedMap<String, Inode> durable = new TreeMap<>();
 
-    /** Atomic changes: the new file of each name, null if it was deleted. */
+    /** The changes since the last sync. Each is atomic, and maps names to their new files, or to null if deleted. */
     private final List<Map<String, @Nullable Inode>> unsynced = new ArrayList<>();
 
     DirectoryInode(Device device) {
@@ -92,7 +92,7 @@ final class DirectoryInode extends Inode {
         unsynced.clear();
         seen.clear();
         seen.putAll(durable);
-        // Every file once. A file may have two names if a rename between two directories was torn.
+        // Crash the files that remain. A file may have two names if a rename between two directories was torn.
         seen.values().forEach(node -> node.crash(survivors));
     }
 

@@ -63,17 +63,17 @@ public record Call(
         return of(CAS, Arrays.asList(expected, value));
     }
 
-    /** Clears a register; returns whether it had a value, or null. */
+    /** Clears a register. The output is whether it had a value, or null if the implementation does not report that. */
     public static Call delete() {
         return of(DELETE, null);
     }
 
-    /** Adds a number to a counter and returns the sum or null, or adds an element to a set. */
+    /** Adds a number to a counter, or an element to a set. A counter's output is the new sum, or null if unreported. */
     public static Call add(@Nullable Object what) {
         return of(ADD, what);
     }
 
-    /** Removes an element from a set; returns whether it was there, or null. */
+    /** Removes an element from a set. The output is whether it was there, or null if that is not reported. */
     public static Call remove(@Nullable Object element) {
         return of(REMOVE, element);
     }

@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
  * Reduces a history that is not linearizable to the few operations that contradict each other.
  *
  * <p>Operations cannot simply be left out, because that could make a correct history look wrong: a value that is read
- * must have been written. There are two other ways. Operations that returned before all others were invoked are
- * replaced with the states that they could have led to, or more: with all states that the search has seen. And
- * remaining operations are relaxed, one after another: they may have taken effect at any time, or not at all. If there
- * is still no order, they are not part of the contradiction.
+ * must have been written. Two other reductions are safe. First, the early operations are dropped, and the search
+ * instead starts from every state that the failed search visited, which includes all states that they could have led
+ * to. Second, the remaining operations are relaxed: a relaxed operation may take effect at any time, or not at all. If
+ * there is still no valid order, the relaxed operations are not part of the contradiction.
  *
  * @param <S> the model's states
  */
@@ -68,8 +68,8 @@ final class CounterexampleMinimizer<S> {
     }
 
     /**
-     * Finds the latest start from which no order exists, whatever the state was. Operations invoked earlier that return
-     * later may have taken effect before or after it.
+     * Drops the early operations. Finds the latest time such that the operations invoked since then have no valid order
+     * from any of the {@code possible} states. Operations that span that time are relaxed.
      */
     private void forgetThePast(Set<S> possible) {
         long[] beginnings =
@@ -186,7 +186,7 @@ final class CounterexampleMinimizer<S> {
         });
     }
 
-    /** Names the operations that must follow in this state, and cannot. */
+    /** Describes a dead end: after {@code path}, one of the named operations must come next, but none is valid. */
     private String end(String state, List<Operation> path) {
         List<Operation> open = kept.stream()
                 .filter(each -> each.returned() <= end && !path.contains(each))

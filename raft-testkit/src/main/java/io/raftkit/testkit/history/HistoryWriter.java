@@ -39,7 +39,10 @@ final class HistoryWriter {
         return text.toString();
     }
 
-    /** A process has one pending operation at a time, and ends if the outcome of one is unknown. */
+    /**
+     * Assigns an operation its process number in the text format. A process has at most one pending operation, and its
+     * number is not reused after an operation with an unknown outcome.
+     */
     private int begin(Operation operation) {
         Deque<Integer> free = idle.computeIfAbsent(operation.client(), client -> new ArrayDeque<>());
         int process = free.isEmpty() ? ++lastProcess : free.pop();

@@ -51,7 +51,10 @@ public final class LinearizabilityChecker<S> implements Checker {
         return new LinearizabilityChecker<>(model, limits, log, null);
     }
 
-    /** Returns a checker that also requires the order of the log. It needs hardly any search. */
+    /**
+     * Like {@link #resolving}, but operations must also take effect in the order of the log. This leaves few orders to
+     * search.
+     */
     public LinearizabilityChecker<S> following(CommitOrder log) {
         return new LinearizabilityChecker<>(model, limits, log, log);
     }

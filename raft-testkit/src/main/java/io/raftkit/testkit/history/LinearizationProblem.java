@@ -59,7 +59,7 @@ final class LinearizationProblem {
         return new LinearizationProblem(kept, relaxed, end, model, order);
     }
 
-    /** For each operation in the log, its predecessor. */
+    /** For each required operation, the position of the one before it in the log; -1 if there is none. */
     private int[] chain(CommitOrder order) {
         int[] before = new int[operations.size()];
         List<Integer> inLog = new ArrayList<>();
@@ -77,7 +77,10 @@ final class LinearizationProblem {
         return before;
     }
 
-    /** Equal optional operations are interchangeable, so they are used in the order of their invocation. */
+    /**
+     * For each optional operation, the position of the previous equal one, or -1. Equal optional operations are
+     * interchangeable, so the search uses them only in this order.
+     */
     private int[] twins() {
         record Signature(
                 Call call, Outcome outcome, @Nullable Object output) {}

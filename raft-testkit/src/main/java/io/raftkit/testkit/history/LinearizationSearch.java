@@ -186,8 +186,8 @@ final class LinearizationSearch<S> {
     }
 
     /**
-     * Collects the required operations that may come next, or only a read if one is possible. Returns the time before
-     * which the next operation was invoked.
+     * Collects the required operations that may come next, or only a read if one is possible. Returns the earliest
+     * return time of the remaining operations: the next operation must have been invoked by then.
      */
     private long candidates(SearchNode<S> from) {
         PartialLinearization<S> at = from.configuration();

@@ -33,7 +33,7 @@ public final class Models {
         return casRegister(null);
     }
 
-    /** The same with an initial value. */
+    /** Like {@link #casRegister()}, with an initial value. */
     public static Model<?> casRegister(@Nullable Object initial) {
         return new Register("CAS register", Values.of(initial), Set.of(Call.READ, Call.WRITE, Call.CAS), false);
     }

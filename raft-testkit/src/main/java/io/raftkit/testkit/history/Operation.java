@@ -45,13 +45,16 @@ public record Operation(
         output = Values.of(output);
         boolean isOpen = outcome == Outcome.UNKNOWN || outcome == Outcome.COMMITTED;
         if (isOpen != (returned == NEVER)) {
-            throw new IllegalArgumentException("operation " + number + " is " + outcome + " and returned " + returned);
+            throw new IllegalArgumentException(
+                    "the return time must be NEVER if and only if the outcome is UNKNOWN or COMMITTED, but operation "
+                            + number + " is " + outcome + " and returned " + returned);
         }
         if (returned < invoked) {
             throw new IllegalArgumentException("operation " + number + " returned before it was invoked");
         }
         if (outcome != Outcome.OK && output != null) {
-            throw new IllegalArgumentException("operation " + number + " is " + outcome + " and has an output");
+            throw new IllegalArgumentException(
+                    "operation " + number + " is " + outcome + " and has an output, but only an OK operation may");
         }
     }
 
@@ -61,14 +64,14 @@ public record Operation(
     }
 
     /**
-     * Whether {@code answer} or null can be the output. Some implementations return the effect of an operation, others
-     * do not.
+     * Like {@link #allows}, but also true if the output is null. Use it for operations whose effect some
+     * implementations return and others do not.
      */
     public boolean allowsOrIsSilent(@Nullable Object answer) {
         return output == null || allows(answer);
     }
 
-    /** The same operation with an outcome that the client does not know. */
+    /** A copy of this operation with the outcome {@code known}, which comes from the log instead of the client. */
     Operation resolved(Outcome known) {
         return new Operation(number, client, call, known, null, invoked, known == Outcome.FAILED ? invoked : NEVER);
     }

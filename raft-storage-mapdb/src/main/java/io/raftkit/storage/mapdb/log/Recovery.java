@@ -106,7 +106,10 @@ final class Recovery {
         return scan;
     }
 
-    /** Position of the newest segment that begins before the last entry in the state on disk; 0 without a state. */
+    /**
+     * The position in {@code numbers} of the first segment that must be read: the newest one that begins before the
+     * last entry that the state on disk has applied. 0 if there is no state on disk.
+     */
     private int firstNeeded(List<Long> numbers) throws IOException {
         int first = stateIndex == 0 ? 0 : numbers.size() - 1;
         while (first > 0 && header(numbers.get(first)).base().index() >= stateIndex) {

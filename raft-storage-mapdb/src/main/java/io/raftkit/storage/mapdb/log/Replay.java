@@ -82,11 +82,13 @@ final class Replay {
         Batch batch = link.batch();
         LogId after = batch.after();
         if (!link.previous().equals(chain)) {
-            throw new IllegalStateException("batch " + link.chain().sequence() + " follows " + chain.sequence());
+            throw new IllegalStateException(
+                    "batch " + link.chain().sequence() + " does not continue the preceding batch " + chain.sequence());
         }
         boolean fits = batch.reset() || after.index() < last.index() || after.equals(last);
         if (!fits) {
-            throw new IllegalStateException("the log ends at " + last + " and cannot go on after " + after);
+            throw new IllegalStateException(
+                    "the log ends at " + last + ", but the next batch continues after " + after);
         }
         if (batch.reset() || after.index() < segments.base().index()) {
             scan.reset(after);

@@ -20,7 +20,7 @@ final class Segment {
     /** The header of the next segment, if recovery has skipped this one. */
     private @Nullable SegmentHeader next;
 
-    /** Index of the last entry until {@link #index} is known, then -1. */
+    /** The index of the last entry while the segment is {@linkplain #isUnread unread}; -1 once it has been read. */
     private long unreadEnd = -1;
 
     Segment(SegmentFile file, SegmentHeader header) {

@@ -267,7 +267,10 @@ public final class SegmentedLog implements BlockingLog, IdleMark, RiskSource, Ve
         }
     }
 
-    /** Lets an earlier version open the log again, once its last segment of a newer format is gone. */
+    /**
+     * Records the highest format of the remaining segments in the directory. An earlier release can then open the log
+     * again, as soon as the last segment of a newer format has been deleted.
+     */
     private void declareFormatIfPossible() throws IOException {
         try {
             ownership.declareFormat(segments.format());

@@ -144,7 +144,7 @@ final class Segments {
                 .orElseThrow();
     }
 
-    /** The newest segment that is still to be read, unless it is {@link #lost}. */
+    /** The newest segment that recovery skipped and that is still unread; empty if none is, or if it is hidden. */
     synchronized Optional<Segment> newestUnread() {
         for (int i = segments.size() - 1; i >= 0; i--) {
             if (segments.get(i).isUnread()) {

@@ -58,7 +58,8 @@ final class SkippedSegments {
         if (current == null) {
             current = segments.newestUnread().map(Reading::of).orElse(null);
         }
-        if (segments.hasLost()) { // last, because a reader may find the damage meanwhile
+        // Checked after choosing the next segment, because a reader on another thread may find damage meanwhile.
+        if (segments.hasLost()) {
             context.listener().unreadable();
             disk.schedule(REPORT_NANOS, this::readNextPiece);
             return;

@@ -60,7 +60,7 @@ final class CorrectedSerializers {
         return Serializer.STRING.equals(keys) ? (GroupSerializer<K>) new PrefixStrings() : ofSortedElements(keys);
     }
 
-    /** For a set, which has no {@code prefixSubMap}. */
+    /** The corrected serializer for the elements of a sorted set, which needs no support for {@code prefixSubMap}. */
     static <K> GroupSerializer<K> ofSortedElements(GroupSerializer<K> keys) {
         if (keys instanceof SerializerCompressionWrapper) {
             return new SerializerCompressionWrapper<>(ofSortedElements(Internals.wrappedBy(keys)));

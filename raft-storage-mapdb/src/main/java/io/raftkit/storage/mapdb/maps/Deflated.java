@@ -9,7 +9,10 @@ import org.mapdb.serializer.GroupSerializer;
 import org.mapdb.serializer.GroupSerializerObjectArray;
 import org.mapdb.serializer.SerializerCompressionDeflateWrapper;
 
-/** Reads the bytes that MapDB's wrapper for Deflate writes. The wrapper itself reads beyond their end, and fails. */
+/**
+ * Replaces MapDB's Deflate serializer, with the same format. MapDB's own implementation reads beyond the end of the
+ * compressed bytes, and fails.
+ */
 final class Deflated<T> extends GroupSerializerObjectArray<T> {
     private final SerializerCompressionDeflateWrapper<T> wrapper;
     private final GroupSerializer<T> wrapped;
@@ -49,7 +52,8 @@ final class Deflated<T> extends GroupSerializerObjectArray<T> {
 
     private DataInput2 inflate(DataInput2 input, int length) throws IOException {
         byte[] record = input.internalByteArray();
-        byte[] inflated = new byte[length + 1]; // with room to spare, the inflater also reads its checksum
+        // One spare byte of output space makes the inflater continue past the data and read the trailing checksum.
+        byte[] inflated = new byte[length + 1];
         Inflater inflater = new Inflater();
         try {
             inflater.setInput(record, input.getPos(), record.length - input.getPos());
@@ -58,7 +62,8 @@ final class Deflated<T> extends GroupSerializerObjectArray<T> {
                 inflater.inflate(inflated);
             }
             if (!inflater.finished()) {
-                throw new IOException("a compressed value does not end after " + length + " bytes");
+                throw new IOException(
+                        "a corrupt compressed value does not end at its recorded length of " + length + " bytes");
             }
             input.setPos(record.length - inflater.getRemaining());
             return new DataInput2.ByteArray(inflated);

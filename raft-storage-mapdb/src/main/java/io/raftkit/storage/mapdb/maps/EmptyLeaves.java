@@ -44,7 +44,10 @@ final class EmptyLeaves {
     private static final Set<String> DESCENDING =
             Set.of("lastEntry", "lastKey2", "findLower", "findLowerKey", "isEmpty");
 
-    /** The map has no key above {@code after}, up to and including {@code upTo}. Null is an end of the map. */
+    /**
+     * A key range that has no entries: above {@code after}, up to and including {@code upTo}. A null bound stands for
+     * the beginning or the end of the map.
+     */
     private record Gap(@Nullable Object after, @Nullable Object upTo) {}
 
     private final SortedTree tree;
@@ -55,7 +58,7 @@ final class EmptyLeaves {
 
     private volatile boolean hasGaps;
 
-    /** Not guarded: a wrong count only costs time. */
+    /** The number of empty leaves read in a row. Not synchronized, because a wrong count only costs time. */
     private int readInARow;
 
     EmptyLeaves(SortedTree tree, Comparator<Object> order) {

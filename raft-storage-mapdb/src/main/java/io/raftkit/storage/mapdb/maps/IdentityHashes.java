@@ -19,7 +19,7 @@ final class IdentityHashes {
     /** Ends the search in a key that refers to itself. */
     private static final int MAX_DEPTH = 8;
 
-    /** Whether the objects of a class are hashed by identity, and otherwise the fields that may take part. */
+    /** How a class is hashed: by identity, or else from {@code fields}, which its {@code hashCode()} may use. */
     private record Shape(boolean isByIdentity, List<Field> fields) {}
 
     private static final ClassValue<Shape> SHAPES = new ClassValue<>() {
@@ -64,7 +64,7 @@ final class IdentityHashes {
             try {
                 parts.add(field.get(value));
             } catch (IllegalAccessException e) {
-                throw new IllegalStateException(field + " was made accessible", e);
+                throw new IllegalStateException(field + " cannot be read, although it was made accessible", e);
             }
         }
         return parts;
@@ -72,7 +72,9 @@ final class IdentityHashes {
 
     private static Shape shapeOf(Class<?> type) {
         if (type.isArray()) {
-            return new Shape(false, List.of()); // assume that the owner hashes the elements; records: see below
+            // Assume that the object with this array hashes its elements. A record's generated hashCode() uses the
+            // array's identity instead; that case is detected below.
+            return new Shape(false, List.of());
         }
         Method hashCode = method(type, "hashCode");
         Class<?> owner = hashCode.getDeclaringClass();
@@ -87,7 +89,9 @@ final class IdentityHashes {
         return new Shape(false, fieldsOf(type));
     }
 
-    /** Leaves out the JDK's classes, so that the result does not depend on {@code --add-opens}. */
+    /**
+     * The fields of a class to search. Skips the JDK's classes, so the result does not depend on {@code --add-opens}.
+     */
     private static List<Field> fieldsOf(Class<?> type) {
         List<Field> fields = new ArrayList<>();
         for (Class<?> each = type; each != null && !each.getName().startsWith("java."); each = each.getSuperclass()) {

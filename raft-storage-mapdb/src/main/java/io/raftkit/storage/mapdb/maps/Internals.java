@@ -45,7 +45,8 @@ final class Internals {
         try {
             return reflection.run();
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("a state on disk needs MapDB 3.1, but this version differs: " + e, e);
+            throw new IllegalStateException(
+                    "a state on disk needs MapDB 3.1, but the MapDB version in use has different internals: " + e, e);
         }
     }
 
@@ -100,7 +101,10 @@ final class Internals {
         return (ReadWriteLock[]) get(map, "locks");
     }
 
-    /** The map's own array, with the trie of each segment. Its getter has a type that this module does not read. */
+    /**
+     * The map's internal array, with the trie of each segment. Read by reflection, because the getter's return type
+     * belongs to a module that this module does not require.
+     */
     static Object[] tries(HTreeMap<?, ?> map) {
         return (Object[]) get(map, "indexTrees");
     }
@@ -112,7 +116,7 @@ final class Internals {
     /** Passes each collection that is opened to a listener: MapDB puts all of them into a cache by name. */
     static void onOpen(DB db, Consumer<Object> listener) {
         Field names = field(DB.class, "namesInstanciated");
-        Class<?> type = names.getType(); // Guava's, which this module does not read
+        Class<?> type = names.getType(); // Guava's Cache type; this module does not require Guava
         Object cache = call(() -> names.get(db));
         Object watched = Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, args) -> {
             if (method.getName().equals("put")) {

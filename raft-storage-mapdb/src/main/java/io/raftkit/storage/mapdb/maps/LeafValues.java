@@ -25,7 +25,12 @@ final class LeafValues<V> extends ComputedValues<V> implements GroupSerializer<V
     /** When a leaf is too large, values above this size are moved to separate records. */
     static final int MAX_INSIDE_BYTES = 256;
 
-    /** @param outside for each value its record, or 0 if it is inside; null if all are */
+    /**
+     * The values of one leaf.
+     *
+     * @param inside the values that are stored in the leaf itself
+     * @param outside the record id of each value, or 0 for a value in the leaf; null if all values are in the leaf
+     */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Values(Object inside, long @Nullable [] outside) {
         static Values of(Object inside, long[] outside) {
@@ -96,7 +101,7 @@ final class LeafValues<V> extends ComputedValues<V> implements GroupSerializer<V
         return values;
     }
 
-    /** The values of two leaves. Those outside stay where they are. */
+    /** Concatenates the values of two leaves. Values that are stored in separate records stay in those records. */
     Object join(Object first, Object second) {
         long[] left = ids((Values) first);
         long[] right = ids((Values) second);
@@ -146,7 +151,7 @@ final class LeafValues<V> extends ComputedValues<V> implements GroupSerializer<V
                 : valueArrayDeleteValue(valueArrayPut(leaf, position, value), position + 2);
     }
 
-    /** MapDB passes the position after the value. */
+    /** Deletes the value at position {@code after - 1}: MapDB passes the position that follows the value. */
     @Override
     public Object valueArrayDeleteValue(Object leaf, int after) {
         Values values = (Values) leaf;
@@ -227,7 +232,7 @@ final class LeafValues<V> extends ComputedValues<V> implements GroupSerializer<V
 
     @Override
     public int valueArraySearch(Object leaf, V value) {
-        throw new UnsupportedOperationException("values have no order");
+        throw new UnsupportedOperationException("the values of a sorted map have no order and cannot be searched");
     }
 
     @Override

@@ -30,7 +30,7 @@ abstract class RecordCache implements Store {
         this.slots = new AtomicReferenceArray<>(records);
     }
 
-    /** Record ids of one level are often evenly spaced, so they are mixed first. */
+    /** The slot of a record. Ids are hashed first, because those of one tree level are often evenly spaced. */
     private int slot(long recid) {
         return (int) ((recid * GOLDEN_RATIO) >>> (Integer.SIZE + 1)) % slots.length();
     }

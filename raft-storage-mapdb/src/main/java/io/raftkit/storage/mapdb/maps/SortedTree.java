@@ -28,7 +28,9 @@ import org.mapdb.serializer.GroupSerializer;
  * each level. Used by the thread that changes the state.
  */
 final class SortedTree {
-    /** With MapDB's 32 values in a leaf, this is reached only if some are large. */
+    /**
+     * The leaf size above which large values move to separate records. 32 small values, a full leaf, stay within it.
+     */
     private static final int MAX_LEAF_BYTES = 32 * LeafValues.MAX_INSIDE_BYTES;
 
     /** If more leaves become sparse between two commits, only the range of their keys is kept. */
@@ -125,13 +127,13 @@ final class SortedTree {
         return size(node) <= map.getMaxNodeSize() / 4;
     }
 
-    /** Null stands for the end of the map. */
+    /** The inclusive upper bound of a node's keys; null if the node is at the end of the map. */
     @Nullable
     Object upperBound(TreeNode node) {
         return node.is(RIGHT_EDGE) ? null : lastKey(node);
     }
 
-    /** Null stands for the beginning of the map. */
+    /** The exclusive lower bound of a node's keys; null if the node is at the beginning of the map. */
     @Nullable
     Object lowerBound(TreeNode node) {
         return node.is(LEFT_EDGE) ? null : keys.valueArrayGet(node.keys(), 0);

@@ -59,7 +59,9 @@ public final class StateMaps {
     private final Map<String, ByBytes> placements = new TreeMap<>();
     private Atomic.@Nullable String stored;
 
-    /** {@code position} is that of the last commit of {@code db}. */
+    /**
+     * Reads the stored placements, if they belong to {@code position}, the position of the last commit of {@code db}.
+     */
     public StateMaps(DB db, Bytes position) {
         this.db = db;
         if (db.exists(PLACEMENTS)) {
@@ -136,7 +138,8 @@ public final class StateMaps {
                 boolean isNew = !db.exists(name);
                 forgetSerializer(name + "#keySerializer");
                 map = openHashed(name, hashed, values);
-                if (map.getKeySerializer().equals(hashed)) { // otherwise the application has opened it itself
+                // The serializer differs if the application has already opened this map directly through the DB.
+                if (map.getKeySerializer().equals(hashed)) {
                     place(name, map, hashed, isNew);
                 }
             }

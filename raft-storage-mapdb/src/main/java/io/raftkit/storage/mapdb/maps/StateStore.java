@@ -152,7 +152,8 @@ public final class StateStore implements StoreBinary {
     /**
      * Merges sparse leaves and deletes unreferenced records before a commit. Only for {@link PackedRecords}.
      *
-     * @param migratedBytes how much of a migration to do. It begins with the empty leaves that MapDB has left
+     * @param migratedBytes roughly how many bytes to process if a migration from the old record format is in progress.
+     *     The migration first merges the sparse leaves that MapDB has left, and then moves the records
      */
     public void tidy(long migratedBytes) {
         trees().forEach(SortedTree::tidy);
@@ -237,12 +238,12 @@ public final class StateStore implements StoreBinary {
         return record == null ? retired.get(id) : record;
     }
 
-    /** A record that a node of a tree refers to. */
+    /** Reads a record that a tree node refers to. Throws if it was deleted, which happens to an outdated iterator. */
     byte[] require(long id) {
         byte[] record = read(id);
         if (record == null) {
             throw new ConcurrentModificationException(
-                    "the map has changed too much, and was committed, since this iteration began");
+                    "the map has changed too much, and was committed, since this iteration began: iterate again");
         }
         return record;
     }
@@ -276,7 +277,10 @@ public final class StateStore implements StoreBinary {
         return treesBySerializer.get(serializer);
     }
 
-    /** Whether MapDB is opening a map. Being unregistered is no proof: the application may construct maps directly. */
+    /**
+     * Whether MapDB is opening a map, according to the call stack. That a map has no {@link SortedTree} yet does not
+     * prove this, because the application may construct maps directly.
+     */
     private static boolean isOpening() {
         return CallStack.below(Set.of(StateStore.class.getName(), NodeCache.class.getName())).stream()
                 .anyMatch(frame -> CallStack.isOfMapDb(frame, Set.of("loadLeftEdges")));

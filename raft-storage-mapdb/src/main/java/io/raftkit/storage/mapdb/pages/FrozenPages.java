@@ -45,7 +45,7 @@ public final class FrozenPages implements PageSource, Closeable {
 
     private final Map<Long, Page> unwrittenByNumber = new HashMap<>();
 
-    /** Pages that were replaced since. */
+    /** Where the temporary file has the copies of those pages that later commits have replaced. */
     private final @Nullable Chunk[] chunks;
 
     private @Nullable DataFile copied;

@@ -68,7 +68,8 @@ record Journal(int blocksBefore, int blocksAfter, Collection<Page> pages) {
     /** Loads the pages, and repeats the commit in {@code journal} if a crash has interrupted it. */
     static void recover(DataFile journal, PageFile file, StateDamage damage) throws IOException {
         Journal last = read(journal);
-        if (last == null && file.isHalfReplaced()) { // so the journal was complete, and is not a torn write
+        if (last == null && file.isHalfReplaced()) {
+            // Pages are replaced only after the journal is durable. So the unreadable journal is corrupt, not torn.
             throw damage.found(journal.damaged("the last commit", 0, Math.max(1, journal.size())));
         }
         file.load(last);

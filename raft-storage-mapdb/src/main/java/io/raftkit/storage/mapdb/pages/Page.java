@@ -13,7 +13,7 @@ final class Page {
     /** The index in the cache's list of evictable pages; -1 if the page is pinned. */
     int slot = -1;
 
-    /** The commit that will contain its last change. */
+    /** The number of the commit that will contain the last change to this page. */
     long commit;
 
     /** Whether it differs from the page on disk. */
@@ -58,7 +58,7 @@ final class Page {
         return (int) crc.getValue();
     }
 
-    /** The position that the content had in this file before {@link #load}; -1 if it had none. */
+    /** The offset at which this page was last unloaded to the file {@code other}; -1 if it was not unloaded there. */
     @SuppressWarnings("ReferenceEquality")
     long positionIn(DataFile other) {
         return file == other ? position : -1;

@@ -29,7 +29,7 @@ final class PageFile implements Closeable {
     private static final String PAGES = "pages";
     private static final String CHECKSUMS = "checksums";
 
-    /** The checksums come first: without them, the other file counts as empty. */
+    /** The names of both files. The checksum file is listed first: without it, the page file counts as empty. */
     static final List<String> NAMES = List.of(CHECKSUMS, PAGES);
 
     private static final int PER_BLOCK = PAGE_BYTES / Integer.BYTES - 1;
@@ -42,7 +42,7 @@ final class PageFile implements Closeable {
     private final DataFile checksums;
     private final StateDamage reports;
 
-    /** Replaced when it grows, because other threads read it. */
+    /** The page checksums, in blocks. The array is copied when it grows, because other threads read it. */
     private volatile int[][] blocks = {};
 
     private int blocksOnDisk;
@@ -90,7 +90,7 @@ final class PageFile implements Closeable {
         blocksOnDisk = last == null ? count : last.blocksBefore();
     }
 
-    /** From the header; 0 if there was no commit yet. */
+    /** Reads the number of checksum blocks from the header; 0 if there was no commit yet. */
     private int blockCount() throws IOException {
         ByteBuffer header = block(0);
         if (isHeader(header)) {
@@ -160,7 +160,7 @@ final class PageFile implements Closeable {
         }
     }
 
-    /** Includes the number, so that a page in the wrong place counts as damaged. */
+    /** The checksum of a page or block. It covers {@code number}, so that data in the wrong place counts as damaged. */
     private static int checksum(long number, ByteBuffer data, int length) {
         CRC32C crc = new CRC32C();
         crc.update(data.duplicate().clear().limit(length));

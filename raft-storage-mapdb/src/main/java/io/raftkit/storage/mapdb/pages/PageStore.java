@@ -190,7 +190,8 @@ public final class PageStore implements PageSource, Closeable {
             Page page = cache.get(number, file);
             if (page.commit != nextCommit || !page.isOnHeap()) {
                 makeSpace();
-                page = change(cache.get(number, file)); // it may have been written meanwhile
+                // Look the page up again, because makeSpace() may have written it to disk.
+                page = change(cache.get(number, file));
             }
             return page.data();
         } catch (IOException e) {
@@ -378,7 +379,7 @@ public final class PageStore implements PageSource, Closeable {
         page.isChanged = false;
         page.commit = 0;
         if (!cache.has(page)) {
-            return; // it has changed since
+            return; // the cache has a newer version of this page
         }
         if (page.isOnHeap()) {
             cache.mayDrop(page);

@@ -139,7 +139,7 @@ public final class PagedVolume extends Volume {
         closed.set(true);
     }
 
-    /** Not the exact length: MapDB only asks whether the volume is empty. */
+    /** Returns a constant instead of the real length: MapDB calls this only to learn whether the volume is empty. */
     @Override
     public long length() {
         return Long.MAX_VALUE;

@@ -30,7 +30,7 @@ final class PendingCommit implements Commit {
         this.end = end;
     }
 
-    /** Whether the caller is the first, and has to write the commit. */
+    /** Marks the commit as begun. Returns true only to the first caller, which must then write the commit. */
     boolean isFirst() {
         synchronized (store) {
             boolean isFirst = !hasBegun;

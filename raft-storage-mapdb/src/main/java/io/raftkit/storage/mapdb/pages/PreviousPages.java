@@ -49,7 +49,7 @@ final class PreviousPages {
         DurableFiles.syncDirectory(directory);
     }
 
-    /** Declares that the new files have a commit. */
+    /** Ends the replacement once the new files have a commit. Deletes the previous files, or keeps them if corrupt. */
     static void complete(Path directory, StateDamage damage) throws IOException {
         if (damage.damage().isPresent()) {
             damage.keepAside(

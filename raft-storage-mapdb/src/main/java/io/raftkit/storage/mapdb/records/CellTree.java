@@ -48,13 +48,13 @@ final class CellTree {
     private final PageSource pages;
     private int root;
 
-    /** The tree has the pages from 1 up to this one, without the gap. */
+    /** The first page number after the tree. The tree uses all pages from 1 to {@code end - 1}, except the gap. */
     private int end;
 
     private int gapStart;
     private int gapEnd;
 
-    /** An empty tree, which does not use the pages before {@code first} yet. */
+    /** Creates an empty tree at page {@code first}. The pages from 1 to {@code first - 1} form the gap. */
     CellTree(PageSource pages, int first) {
         this.pages = pages;
         this.root = first;

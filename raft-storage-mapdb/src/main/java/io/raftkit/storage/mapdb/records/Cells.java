@@ -54,7 +54,7 @@ final class Cells {
         return getShort(page, 0);
     }
 
-    /** The distance from the leaves. Above them, each value is the number of a page. */
+    /** The height of a page in the tree; 0 for a leaf. In an inner page, each value is the page number of a child. */
     static int level(byte[] page) {
         return getShort(page, Short.BYTES);
     }
@@ -143,7 +143,7 @@ final class Cells {
         shiftEnds(page, index, -length);
     }
 
-    /** Writes a page without its free space, which has the remains of removed cells. */
+    /** Writes a page to a stream. Omits its free space, which still contains bytes of removed cells. */
     static void write(byte[] page, DataOutput target) throws IOException {
         int values = end(page, count(page) - 1);
         target.write(page, 0, entry(count(page)));

@@ -104,7 +104,8 @@ public final class PackedRecords implements Records {
 
     private long allocate(int count) {
         if (nextId + count - 1 > MAX_ID) {
-            throw new StorageException("the state has used all " + MAX_ID + " ids of records");
+            throw new StorageException(
+                    "the state has used all " + MAX_ID + " record ids and cannot store another record");
         }
         nextId += count;
         return nextId - count;
@@ -131,7 +132,7 @@ public final class PackedRecords implements Records {
             full.add(fragment);
             fragment = tree.get(key(id, full.size()));
             if (fragment == null) {
-                throw new StorageException("the state is damaged: record " + id + " has no end");
+                throw new StorageException("the state is damaged: record " + id + " lacks its last fragment");
             }
         }
         ByteBuffer record = ByteBuffer.allocate(full.size() * FRAGMENT_BYTES + fragment.remaining());

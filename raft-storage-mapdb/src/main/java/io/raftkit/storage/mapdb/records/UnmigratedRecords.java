@@ -75,7 +75,7 @@ final class UnmigratedRecords {
                 : blocks.get((int) (after / BLOCK_IDS)) + BLOCK_HEADER_BYTES + after % BLOCK_IDS * Long.BYTES;
     }
 
-    /** A record; null if it is null, was deleted, or was forgotten. */
+    /** The bytes of a record; null if it is a null record, was deleted, or has an empty index entry. */
     byte @Nullable [] get(long id) {
         long entry = volume.getLong(entryAt(id));
         int length = (int) (entry >>> LENGTH_SHIFT);

@@ -21,10 +21,10 @@ public final class ActiveSegment {
     private SegmentFile file;
     private int lastLength;
 
-    /** Whether {@link #markLast} has a batch to mark, and may write. */
+    /** Whether {@link #markLast} should write a mark: a batch was written, and no later write has failed. */
     private boolean isMarkDue;
 
-    /** Whether {@link #markIdle} has a batch to mark, also one that recovery has found. */
+    /** Whether the last batch still lacks the mark of {@link #markIdle}, even if an earlier process wrote the batch. */
     private boolean isUnmarked;
 
     /** Continues a recovered log. */
@@ -70,9 +70,11 @@ public final class ActiveSegment {
      */
     public boolean fits(long length, boolean hasEntries) throws IOException {
         if (!files.canOverwrite(length, hasEntries)) {
-            throw new NoSpaceException("its file system needs free space even to overwrite files");
+            throw new NoSpaceException(
+                    "the log's copy-on-write file system is too full even to overwrite existing files");
         }
-        return length <= room(hasEntries) && !(hasEntries && file.isDamaged()); // roll over, so it can be compacted
+        // A damaged segment takes no more entries, so that the log rolls over and compaction can remove the segment.
+        return length <= room(hasEntries) && !(hasEntries && file.isDamaged());
     }
 
     /**
@@ -189,7 +191,7 @@ public final class ActiveSegment {
         }
         if (file.frame().kind() != SegmentKind.ORIGINAL) {
             boolean wasMarkDue = isMarkDue;
-            isMarkDue = false; // nothing is written after a failure
+            isMarkDue = false; // if this mark fails, markLast must not write either
             ownership.renew();
             writer.mark();
             file.volume().sync();

@@ -90,7 +90,8 @@ public final class DeletionWatch implements RiskSource {
             Object inode = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
             return inode != null && !inode.equals(inodes.computeIfAbsent(file, unused -> inode));
         } catch (IOException e) {
-            return e instanceof NoSuchFileException; // writes and the verification report a failing disk
+            // Other I/O errors do not show a deletion. Writes and the verifier report those.
+            return e instanceof NoSuchFileException;
         }
     }
 }

@@ -115,7 +115,7 @@ public final class SegmentFile {
             directory.delete(path);
         } catch (FileSystemException e) {
             if (!Files.exists(path)) {
-                throw e; // the sync has failed
+                throw e; // the file is gone, so it was the directory sync that failed
             }
             closed.join();
             directory.delete(path);

@@ -151,7 +151,8 @@ public final class SegmentFiles {
         try {
             Volume volume = open(spare, false, frame.size());
             try {
-                volume.sync(); // Windows cannot sync a directory: this is to make the temporary name durable there
+                // Windows cannot sync a directory, so sync the file to make its temporary name durable there.
+                volume.sync();
                 volume.putData(0, ByteBuffer.wrap(frame.encode(content)));
                 volume.putData(frame.batchesEnd(), ByteBuffer.allocate(SegmentFrame.trailerBytes(frame.kind())));
                 volume.sync();

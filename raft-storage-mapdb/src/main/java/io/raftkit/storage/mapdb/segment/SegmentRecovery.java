@@ -237,7 +237,10 @@ public final class SegmentRecovery {
         return error;
     }
 
-    /** The damage that an exception of this class reports; at the start of the directory if no file has it. */
+    /**
+     * The file and offset of the damage that {@code error} reports. If it names no file, returns the directory with
+     * offset 0.
+     */
     public static LogReport.Damage place(DamagedLogException error, StoreDirectory directory) {
         for (Throwable each : error.getSuppressed()) {
             if (each instanceof Found found) {
@@ -247,7 +250,7 @@ public final class SegmentRecovery {
         return new LogReport.Damage(directory.path(), 0, String.valueOf(error.getMessage()));
     }
 
-    /** Carries the place of damage to an inspection. */
+    /** A suppressed exception that carries the file and offset of the damage, for {@link #place} to read. */
     private static final class Found extends Exception {
         private static final long serialVersionUID = 1;
 

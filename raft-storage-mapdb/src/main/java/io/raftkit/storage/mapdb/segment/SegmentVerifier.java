@@ -33,7 +33,7 @@ public final class SegmentVerifier extends DamageRecord {
         LongUnaryOperator lengthsIn(Window window, SegmentFrame frame);
     }
 
-    /** Calls {@code segments}, which lists the oldest first, on any thread. */
+    /** Creates a verifier. {@code segments} lists the log's segments, oldest first, and may be called on any thread. */
     public SegmentVerifier(StoreDirectory directory, Supplier<List<SegmentFile>> segments, Batches batches) {
         super(directory.path());
         this.segments = segments;
@@ -109,12 +109,17 @@ public final class SegmentVerifier extends DamageRecord {
             return read;
         }
 
-        /** Returns whether the segment has more. Its {@code last} batch is known only if it is sealed. */
+        /**
+         * Verifies the next piece of a segment, and returns whether more of it remains.
+         *
+         * @param last the segment's last batch if the segment is sealed; otherwise null
+         */
         private boolean readPiece(SegmentFile file, @Nullable Chain last) {
             SegmentFrame frame = file.frame();
             long end = last == null ? file.durableEnd() : frame.batchesEnd();
             LongUnaryOperator lengths = batches.lengthsIn(Window.passing(file.volume(), end), frame);
-            long pause = offset + Window.BYTES - Window.BYTES / 8; // mostly within one load of the window
+            // Stop a little before the end of the window's buffer, so that a piece usually needs only one read.
+            long pause = offset + Window.BYTES - Window.BYTES / 8;
             while (last == null ? offset < end : frame.chain().sequence() + count < last.sequence()) {
                 if (offset >= pause) {
                     return true;

@@ -118,7 +118,8 @@ public final class SegmentWriter {
         int length = batch.getInt(Integer.BYTES);
         Stamp.put(batch, Stamp.BATCH, checksums.at(tail + length - Stamp.BYTES), sequence + 1);
         if (batch.position() != length) {
-            throw new IllegalStateException("a batch of " + batch.position() + " bytes, not " + length);
+            throw new IllegalStateException(
+                    "the encoded batch has " + batch.position() + " bytes, but its header declares " + length);
         }
         int written = batch.getInt(CHECKSUM_AT);
         if (isMarkDue()) {

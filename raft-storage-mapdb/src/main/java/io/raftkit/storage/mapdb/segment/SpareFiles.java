@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 final class SpareFiles {
     private static final int FIRST_PLACES = 8;
 
-    /** With segments of the default size, 2 GiB: about the most log after which a snapshot is due by default. */
+    /**
+     * The pool's maximum capacity. With the default segment size this is 2 GiB, which is about the most that a log
+     * grows between two snapshots with default settings.
+     */
     private static final int MOST_PLACES = 32;
 
     private static final long CHECK_NANOS = 1_000_000_000;
@@ -58,7 +61,7 @@ final class SpareFiles {
             directory.publish(file, directory.spare(number));
         } catch (IOException e) {
             if (!Files.exists(file)) {
-                throw e; // the sync has failed
+                throw e; // the rename succeeded, so it was the directory sync that failed
             }
             return false; // a rename can fail on a full disk
         }

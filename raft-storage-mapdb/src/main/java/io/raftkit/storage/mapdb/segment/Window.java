@@ -25,14 +25,15 @@ public final class Window {
         this.reused = reused;
     }
 
-    /** Callers may keep the bytes that they read. */
+    /** Creates a window that allocates a buffer for each piece, so callers may keep the bytes that they read. */
     public static Window of(Volume volume, long size) {
         return new Window(volume, size, null);
     }
 
     /**
-     * The bytes that callers read are valid until the next read. During recovery, when little code is compiled yet, new
-     * memory for each piece would take as long as all checks of its content.
+     * Creates a window that reuses one buffer, so the bytes that it returns are valid only until the next read. During
+     * recovery, before the JIT has compiled much, allocating a buffer for each piece would take as long as verifying
+     * it.
      */
     public static Window passing(Volume volume, long size) {
         return new Window(volume, size, new byte[(int) Math.min(BYTES, size)]);
@@ -80,7 +81,7 @@ public final class Window {
     /** Offset of the first int in {@code [from, to)} whose three upper bytes are {@code prefix}, or -1. */
     long find(int prefix, long from, long to) {
         for (long at = from; at < to && at + Integer.BYTES <= size; ) {
-            // Searches what is loaded first: a search that finds something every few bytes must not load each time.
+            // Search the buffered bytes first. Otherwise a search with many close matches would reload for each one.
             long left = at < start ? 0 : start + loaded.length() - at;
             Bytes piece = read(at, (int) Math.min(left < Integer.BYTES ? BYTES : left, to - at + Integer.BYTES - 1));
             int found = find(prefix, piece);

@@ -48,7 +48,7 @@ final class EntryReader {
         for (int i = index.find(next); i < index.size() && !isFull && next <= upTo; i++) {
             Run run = index.get(i);
             boolean isFirstEntry = entries.isEmpty() && runs.isEmpty();
-            // A run that is larger than the limit of runs is one record, which would be read in vain.
+            // A run longer than Run.MAX_BYTES is a single record, so it is worth reading only if all of it fits.
             long needed = run.length() > Run.MAX_BYTES ? run.length() : LogEntry.HEADER_BYTES;
             boolean follows = runs.isEmpty() ? run.first() <= next : run.first() <= upTo && isNear(runs, run);
             if (!follows || (!isFirstEntry && bytes + needed > bytesLeft)) {
@@ -110,7 +110,7 @@ final class EntryReader {
             at = SectionFormat.nextRecord(bytes, at, replica.number());
             int length = bytes.intAt(at);
             if (length < LogEntry.HEADER_BYTES || length > bytes.length() - at) {
-                throw new CorruptRecordException("a record has the length " + length);
+                throw new CorruptRecordException("a record has the invalid length " + length);
             }
             if (bytes.longAt(at + RECORD_INDEX_AT) >= next) {
                 add(

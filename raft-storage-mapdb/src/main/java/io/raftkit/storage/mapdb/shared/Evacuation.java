@@ -22,10 +22,10 @@ final class Evacuation {
     private final Replicas replicas;
     private final long segment;
 
-    /** Small replicas first: the large ones may compact meanwhile. */
+    /** The replicas that remain to be copied. Small ones come first, because large ones may compact meanwhile. */
     private final Deque<Replica> left;
 
-    /** The first replica is copied up to this index. */
+    /** The index up to which the entries of the first replica in {@link #left} have been copied. */
     private long copiedUpTo;
 
     private List<Section> batch = new ArrayList<>();
@@ -85,7 +85,7 @@ final class Evacuation {
         }
     }
 
-    /** Returns whether the replica is done. */
+    /** Adds as much of a replica's live data to the batch as fits, and returns whether all of it is now copied. */
     private boolean copy(Replica replica) {
         for (RunIndex.Span span = replica.firstIn(segment, copiedUpTo, room);
                 span != null;

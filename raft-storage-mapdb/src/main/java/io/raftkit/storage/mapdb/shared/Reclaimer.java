@@ -41,10 +41,10 @@ final class Reclaimer {
     private final SharedDisk.Events events;
     private @Nullable Evacuation evacuation;
 
-    /** The active segment when copying began; 0 while it is not needed. */
+    /** The number of the segment that was active when this round of copying began; 0 while no copying is needed. */
     private long roundEnd;
 
-    /** The bytes that replicas have written or dropped since copying began, and since the last step. */
+    /** The bytes that replicas have written or dropped since this round of copying began. */
     private long changedInRound;
 
     private long writtenSinceStep;
@@ -86,7 +86,7 @@ final class Reclaimer {
         return false;
     }
 
-    /** The bytes above the limit, if {@code waitingFiles} exist besides the segments. */
+    /** The bytes by which the files exceed the size limit, counting {@code waitingFiles} spare or prepared files. */
     private long excess(int waitingFiles) {
         long live = segments.liveBytes();
         long limit = 2 * live - live / 8; // less than twice, because the live bytes are in part estimated
@@ -135,7 +135,7 @@ final class Reclaimer {
             return;
         }
         int waiting = files.waitingFiles();
-        // The segment counts in the excess already, and would count the same as a spare.
+        // excess() still counts the oldest segment, and its file takes the same space if it is kept as a spare.
         writer.removeOldest(options.reuseSegments() && (waiting == 0 || excess(waiting) <= 0));
         events.spaceFreed();
     }

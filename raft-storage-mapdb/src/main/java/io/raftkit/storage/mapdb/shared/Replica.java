@@ -141,7 +141,10 @@ final class Replica {
         return reader.entries();
     }
 
-    /** The segment cannot be retired while the index has a run in it, so it is acquired under the monitor. */
+    /**
+     * Chooses the next piece to read and acquires its file; null if the read is complete. The monitor keeps the runs in
+     * the index meanwhile, so their segment cannot be retired before it is acquired.
+     */
     private synchronized EntryReader.@Nullable Piece plan(EntryReader reader) {
         List<Run> runs = reader.nextRuns(index);
         if (runs.isEmpty()) {

@@ -23,7 +23,7 @@ final class ReplicaLog implements BlockingLog {
     /** The changes since the last batch; null if there are none. */
     private @Nullable BatchBuilder next;
 
-    /** Length of their section. */
+    /** The length in bytes of the section that will hold the changes in {@link #next}. */
     private long length;
 
     ReplicaLog(SharedSegmentLog log, Replica replica) {

@@ -110,7 +110,7 @@ final class SectionFormat {
         HardState hardState = HardStateFormat.get(source);
         Section.State state = (flags & HAS_STATE) == 0 ? null : state(source);
         if (source.position() != at + headerBytes || length < headerBytes || length > source.limit() - at) {
-            throw new CorruptRecordException("the lengths of a section do not match");
+            throw new CorruptRecordException("the lengths in a section's header do not match its content");
         }
         crc.update(bytes, at, headerBytes);
         List<LogEntry> entries = new ArrayList<>();
@@ -151,6 +151,6 @@ final class SectionFormat {
                 return (int) at;
             }
         }
-        throw new CorruptRecordException("its record is not there");
+        throw new CorruptRecordException("the entry's record is not at the expected position");
     }
 }

@@ -94,7 +94,7 @@ record SharedBatch(int length, Chain previous, Chain chain, int replicas, List<S
         if ((int) crc.getValue() != chain.checksum()
                 || Stamp.sequence(Bytes.wrap(bytes, end, Stamp.BYTES), Stamp.BATCH, place.plus(end))
                         != chain.sequence()) {
-            throw new CorruptRecordException("its checksum or its end does not match");
+            throw new CorruptRecordException("the batch's checksum or end marker is invalid");
         }
         Chain previous = new Chain(chain.sequence() - 1, source.getInt(BatchFormat.CHECKED_FROM));
         return new SharedBatch(length, previous, chain, source.getInt(REPLICAS_AT), sections);

@@ -89,8 +89,8 @@ final class SharedRecovery {
     }
 
     /**
-     * Reads the log without changes, also while its host writes it: then up to a batch that was the last one at some
-     * time. The caller must {@link #release} it, also after an exception.
+     * Reads the log without changing it. The host may be writing meanwhile; the result then ends at some batch that was
+     * the newest one during the read. The caller must call {@link #release}, also after an exception.
      */
     Result inspect() throws IOException {
         SegmentRecovery.End end = read();

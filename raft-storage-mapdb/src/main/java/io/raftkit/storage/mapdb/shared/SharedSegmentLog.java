@@ -127,7 +127,8 @@ public final class SharedSegmentLog implements SharedDisk, RiskSource {
             Section.State state = new Section.State(group, incarnation, LogId.ZERO);
             sections.add(new Section(Math.addExact(first, sections.size()), Section.Kind.WRITE, empty, state));
         });
-        fit(SharedWriter.length(sections), true); // the reserved bytes are for the replicas that exist
+        // New replicas must not use the reserved bytes, which are for the terms and votes of existing replicas.
+        fit(SharedWriter.length(sections), true);
         writer.write(sections, logs.size() + sections.size());
         for (Section section : sections) {
             Replica replica = replicas.get(section.replica());
@@ -204,7 +205,7 @@ public final class SharedSegmentLog implements SharedDisk, RiskSource {
         length = SharedBatch.FRAME_BYTES;
     }
 
-    /** The new base is written with the replica's next section, or before a segment is deleted. */
+    /** Compacts a replica in memory. Its new base is written with its next section, or before a segment is deleted. */
     void compact(Replica replica, LogId upTo) {
         long before = replica.entryBytes();
         replica.compact(upTo);

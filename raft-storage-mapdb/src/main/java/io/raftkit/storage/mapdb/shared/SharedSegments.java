@@ -19,7 +19,7 @@ final class SharedSegments {
         }
     }
 
-    /** Replaced at each change. */
+    /** The segments, oldest first. The list is immutable and replaced on each change, so any thread can read it. */
     private volatile List<Counted> segments = List.of();
 
     private long fileBytes;
@@ -71,7 +71,7 @@ final class SharedSegments {
         liveBytes.addAndGet(bytes);
     }
 
-    /** From any thread. */
+    /** The live bytes of all segments. May be called from any thread. */
     long liveBytes() {
         return liveBytes.get();
     }

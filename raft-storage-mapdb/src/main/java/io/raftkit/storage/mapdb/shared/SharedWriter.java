@@ -87,7 +87,8 @@ final class SharedWriter {
 
     private void checkSound() throws IOException {
         if (failure != null) {
-            throw new IOException("an earlier change of the log has failed: " + failure, failure);
+            throw new IOException(
+                    "the log accepts no more writes, because an earlier change has failed: " + failure, failure);
         }
     }
 
@@ -103,11 +104,12 @@ final class SharedWriter {
                         - SegmentFrame.HEADER_BYTES
                         - SegmentFrame.trailerBytes(SegmentKind.ZEROED)
                         - files.reserved();
-        // The segments that the batch takes: more than one if it is larger.
+        // The new segments that the batch needs. A batch larger than a segment counts as several.
         long needed = fits ? 0 : 1 + (length + segmentBytes - room - 1) / segmentBytes;
         if (room - length < segments.oldestLiveBytes() && files.availableSegments() <= needed) {
             throw new NoSpaceException("a segment takes " + segmentBytes + " bytes, " + files.usableBytes()
-                    + " are free, and " + segments.oldestLiveBytes() + " are kept to copy the oldest segment");
+                    + " are free, and " + segments.oldestLiveBytes()
+                    + " must stay available to copy the live data of the oldest segment");
         }
         fit(length, true);
     }
