@@ -15,7 +15,7 @@ import java.util.function.Function;
 final class MessageParser {
     private final String kind;
 
-    /** The parts between commas, by their first word. */
+    /** The comma-separated parts of the message: maps the first word of each part to the rest of it. */
     private final Map<String, String> parts = new HashMap<>();
 
     private final Incarnation sender;
@@ -63,7 +63,7 @@ final class MessageParser {
                 yield new Message.InstallSnapshotResponse(
                         term, id(isInstalled ? "has" : "lacks"), 0, isInstalled, sender);
             }
-            default -> throw new IllegalArgumentException("cannot forge " + kind);
+            default -> throw new IllegalArgumentException("unsupported message type: cannot forge " + kind);
         };
     }
 

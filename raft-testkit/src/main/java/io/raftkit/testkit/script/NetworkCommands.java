@@ -73,7 +73,8 @@ final class NetworkCommands {
     void stabilize(Collection<ScriptedServer> among) {
         for (int round = 0; exchange(among); round++) {
             if (round == MOST_ROUNDS) {
-                throw new IllegalStateException("not stable after " + MOST_ROUNDS + " rounds");
+                throw new IllegalStateException(
+                        "not stable after " + MOST_ROUNDS + " rounds: the servers keep sending messages or writing");
             }
         }
     }

@@ -109,7 +109,7 @@ final class ScriptedCluster {
     private final ScriptedNetwork network = new ScriptedNetwork();
     private final Transcript transcript = new Transcript();
 
-    /** By cluster; servers that have not joined any cluster have an entry of their own. */
+    /** One checker for each cluster id. Servers that have not joined any cluster share a separate checker. */
     private final Map<ClusterId, SafetyInvariants> safety = new HashMap<>();
 
     private final RequestNames requests = new RequestNames();
@@ -117,7 +117,7 @@ final class ScriptedCluster {
     private final ServerCommands serverCommands =
             new ServerCommands(this, servers, setup, networkCommands, requests, transcript);
 
-    /** The setup commands, and all others. */
+    /** The setup commands by name. {@link #verbs} has all other commands. */
     private final Map<String, Consumer<List<String>>> settings = setup.verbs();
 
     private final Map<String, Consumer<List<String>>> verbs = new TreeMap<>();

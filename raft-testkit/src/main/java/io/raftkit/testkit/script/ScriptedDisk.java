@@ -82,7 +82,7 @@ final class ScriptedDisk {
         waiting.add(new Write(newSequence, effect));
     }
 
-    /** Becomes durable after the writes before it. */
+    /** Compacts the log. The compaction becomes durable after the writes before it. */
     void compact(Effect.Compact compaction) {
         written.apply(compaction);
         waiting.add(new Write(sequence, compaction));

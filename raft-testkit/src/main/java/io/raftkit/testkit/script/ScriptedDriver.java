@@ -28,7 +28,7 @@ final class ScriptedDriver implements Effect.Visitor {
 
     private @Nullable Configuration configuration;
 
-    /** {@code core} takes the inputs that result from effects immediately. */
+    /** Creates a driver. If an effect immediately results in an input, the driver passes it to {@code core}. */
     ScriptedDriver(NodeId id, ScriptedDisk disk, ScriptedCluster cluster, Consumer<Input> core) {
         this.id = id;
         this.disk = disk;

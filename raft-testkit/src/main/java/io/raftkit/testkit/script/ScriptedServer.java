@@ -26,7 +26,7 @@ final class ScriptedServer {
 
     private static final long START = 1_000_000_000;
 
-    /** Stands for all writes that are not durable yet. */
+    /** The argument of {@link #sync} that makes all pending writes durable. */
     static final int ALL = Integer.MAX_VALUE;
 
     /**
@@ -121,7 +121,10 @@ final class ScriptedServer {
         return core == null ? id + " down" : StatusLine.of(status(), disk);
     }
 
-    /** Inputs that result from effects are processed after all those effects. */
+    /**
+     * Passes an input to the core. If an effect of this step causes another input, that input is queued until all
+     * effects of the step have been performed.
+     */
     void step(Input input) {
         inputs.addLast(input);
         if (inputs.size() == 1) {
@@ -212,7 +215,10 @@ final class ScriptedServer {
         return hasReceived || sequence > 0;
     }
 
-    /** A received snapshot is stored separately from the log, and completes when all writes are made durable. */
+    /**
+     * Completes the transfer of a snapshot to this server, and tells the core; returns false if there is none. A
+     * received snapshot is stored apart from the log, and becomes durable only when the script syncs all writes.
+     */
     private boolean receiveSnapshot() {
         Effect.FetchSnapshot received = disk.received();
         if (received != null) {

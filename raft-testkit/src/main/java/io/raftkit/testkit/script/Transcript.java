@@ -9,7 +9,10 @@ import java.util.regex.Pattern;
 
 /** Collects the output of a script, without the lines that it hides. */
 final class Transcript {
-    /** Words within a configuration do not hide a line. */
+    /**
+     * Matches a configuration in parentheses, such as {@code (n1 n2)}. It is ignored when a line is searched for hidden
+     * words.
+     */
     private static final Pattern CONFIGURATION = Pattern.compile("\\((?!lost\\)|forged\\))[^)]*\\)");
 
     private final Set<String> hidden = new HashSet<>();

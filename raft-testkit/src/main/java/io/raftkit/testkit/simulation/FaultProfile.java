@@ -15,7 +15,7 @@ import java.time.Duration;
 public enum FaultProfile {
     /** No faults. */
     NONE,
-    /** The faults of a bad week within a minute: crashes, partitions, pauses, slow disks. */
+    /** Occasional crashes, partitions, pauses and hanging disks; each kind every 8 to 20 virtual seconds on average. */
     GENTLE,
     /** Swarm testing: the seed disables each kind of fault, or makes it rare or frequent. Calm periods lie in between. */
     SWARM;

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class HostSimulation {
-    /** Whose state machine the groups have. */
+    /** The state machine that the groups run: the built-in one, or the user's, on the heap or on disk. */
     private enum State {
         BUILT_IN,
         ON_HEAP,
@@ -114,7 +114,8 @@ public final class HostSimulation {
      *
      * @param logs opens the log in the given directory; called at each start of each host. The log must do its blocking
      *     work on {@link SharedLog.Context#disk}
-     * @param spareBytes how many bytes its files may have beyond twice those of the entries that are not compacted
+     * @param spareBytes the allowed overhead: the log's files may take twice the size of the entries that are not
+     *     compacted, plus this many bytes
      */
     public HostSimulation log(Function<Path, SharedLog> logs, long spareBytes) {
         if (spareBytes < 0) {
@@ -124,7 +125,7 @@ public final class HostSimulation {
         return this;
     }
 
-    /** Adds features of the product. */
+    /** Adds an {@link Extension}, through which RaftKit's own tests exercise further features in the run. */
     HostSimulation extendedBy(Extension extension, boolean isOnDisk) {
         application = application.withExtension(extension);
         state = isOnDisk ? State.ON_DISK : State.ON_HEAP;

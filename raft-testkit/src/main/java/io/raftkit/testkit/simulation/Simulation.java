@@ -186,8 +186,8 @@ public final class Simulation {
     }
 
     /**
-     * Passes the history of the run to {@code histories} when the run ends, also if it failed. Such a run has no bursts
-     * of commands, so that a checker can search the history without knowing the log.
+     * Passes the history of the run to {@code histories} when the run ends, also if it failed. In such a run, no client
+     * sends bursts of many concurrent commands, so that a checker can search the history without knowing the log.
      */
     public Simulation recording(Vocabulary vocabulary, Consumer<History> histories) {
         expectation = new HistoryExpectation(vocabulary, null, histories);
@@ -206,7 +206,10 @@ public final class Simulation {
         return this;
     }
 
-    /** Adds features of the product. Each run, also of the minimiser, gets a new extension. */
+    /**
+     * Adds an {@link Extension}, through which RaftKit's own tests exercise further features. Each run gets a new
+     * extension, including the runs of the minimiser.
+     */
     Simulation extendedBy(Supplier<Extension> newExtension) {
         extensions = newExtension;
         return this;
@@ -231,7 +234,10 @@ public final class Simulation {
         return plan(plan -> plan.withSessions(share));
     }
 
-    /** Sets the number of clients; by default the seed decides. Unless it is 0, one more may send bursts. */
+    /**
+     * Sets the number of clients; by default the seed decides. Unless the number is 0, an additional client may send
+     * bursts of many commands at once.
+     */
     public Simulation clients(int number) {
         if (number < 0) {
             throw new IllegalArgumentException("the number of clients must not be negative: " + number);
@@ -248,8 +254,9 @@ public final class Simulation {
     }
 
     /**
-     * Moves the time of the log ahead by so much more while faults occur, in 50 steps, so that long deadlines come. The
-     * run takes no longer. Default zero; at most 100 years.
+     * Advances the timestamps of log entries by {@code time} in addition to the virtual time that passes, so that
+     * distant deadlines of the state machine are reached. The time is skipped in 50 equal steps while faults occur, so
+     * the run takes no longer. The default is zero, the maximum 100 years.
      */
     public Simulation passing(Duration time) {
         passing = SkippedTime.checked(time);

@@ -86,12 +86,18 @@ public final class Application<C, Q> {
         };
     }
 
-    /** Draws a command that clients of this version send. Use every type and field, and few keys. */
+    /**
+     * Sets the generator of the commands that clients of this version send. It should use every command type and field,
+     * but only a few keys, so that commands affect each other.
+     */
     public Application<C, Q> commands(Function<RandomGenerator, ? extends C> commands) {
         return with(commands.andThen(commandEncoder), version.queries());
     }
 
-    /** Draws a query. States are compared by the answers, so let these show as much as possible. */
+    /**
+     * Sets the generator of queries. The test compares states by their answers, so the queries should reveal as much of
+     * the state as possible.
+     */
     public Application<C, Q> queries(Function<RandomGenerator, ? extends Q> queries) {
         return with(version.commands(), queries.andThen(queryEncoder));
     }

@@ -58,7 +58,7 @@ final class Acceptor extends ChannelInitializer<Channel> {
         }
     }
 
-    /** Learns which servers are connected. */
+    /** Is notified when other servers connect and disconnect. */
     interface Listener {
         /** A server has connected. {@code server} has the listening address that it announced. */
         void connected(Endpoint server);
@@ -108,7 +108,7 @@ final class Acceptor extends ChannelInitializer<Channel> {
 
     private Optional<String> tooManyConnections(InetAddress from) {
         if (open >= context.options().maxConnections()) {
-            return Optional.of("there are already maxConnections, " + open);
+            return Optional.of("the connection limit is reached: there are already maxConnections, " + open);
         }
         int fromAddress = openFrom(from);
         return fromAddress >= context.options().maxConnectionsPerAddress()
@@ -118,9 +118,9 @@ final class Acceptor extends ChannelInitializer<Channel> {
     }
 
     /**
-     * Selects a connection to close in favour of one from {@code from}: the oldest handshake of that address if it has
-     * reached its limit, or else of the address with the most connections. Silent connections from any host must not
-     * keep members out.
+     * Selects an incomplete handshake to close, to make room for a new connection from {@code from}. This is the oldest
+     * handshake from that address if the address has reached its limit, or else the oldest from the address with the
+     * most connections. Otherwise, any host could lock members out by opening connections and sending nothing.
      */
     private Optional<Channel> longestHandshake(InetAddress from) {
         boolean isOwnLimit = openFrom(from) >= context.options().maxConnectionsPerAddress();

@@ -14,7 +14,10 @@ final class Addresses {
     private Endpoint configured;
     private @Nullable String announced;
 
-    /** {@code hinted} are the addresses that the user, or other groups of this host, have named. */
+    /**
+     * Creates the candidates. {@code hinted} are alternative addresses of the server, which the user has given or other
+     * groups on this host use.
+     */
     Addresses(Endpoint configured, List<String> hinted) {
         this.configured = configured;
         this.hinted = hinted;

@@ -36,7 +36,7 @@ public final class NettyTransport implements Transport, RiskSource {
     private final AtomicBoolean started = new AtomicBoolean();
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    /** Created when the node asks for it, or else when the transport starts. */
+    /** The event loop. It is created when the node asks for it, or else when the transport starts. */
     private volatile @Nullable NodeLoop loop;
 
     private volatile @Nullable RunningTransport running;
@@ -140,7 +140,10 @@ public final class NettyTransport implements Transport, RiskSource {
         }
     }
 
-    /** False for all interfaces ({@code 0.0.0.0}, {@code [::]}), for port 0, and if it is not {@code host:port}. */
+    /**
+     * Whether other servers could connect to this address. False for a wildcard host ({@code 0.0.0.0}, {@code [::]}),
+     * for port 0, and for an address that is not {@code host:port}.
+     */
     @Override
     public boolean isReachable(String address) {
         try {

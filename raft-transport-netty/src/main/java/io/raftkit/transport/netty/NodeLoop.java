@@ -116,7 +116,7 @@ final class NodeLoop implements EventLoop {
             try {
                 task.run();
             } catch (Throwable e) {
-                LOG.error("a task threw an exception", e);
+                LOG.error("a task on the network thread threw an exception; the thread keeps running", e);
             }
         }
         if (pending.addAndGet(-count) > 0) {

@@ -74,7 +74,10 @@ final class PeerConnection {
     /** The timer that resets the backoff once the connection has stayed open for {@code maxReconnectDelay}. */
     private @Nullable Future<?> probation;
 
-    /** Whether to connect once, although the connection is not kept open. */
+    /**
+     * Whether one attempt to connect is due even if the connection is not kept open, for example because there is a
+     * message to send.
+     */
     private boolean isWanted;
 
     /** The address of the current connection, or of the next attempt. */

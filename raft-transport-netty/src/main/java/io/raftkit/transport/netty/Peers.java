@@ -25,7 +25,10 @@ final class Peers implements Acceptor.Listener {
     private final Map<NodeId, Peer> peers = new ConcurrentHashMap<>();
     private final LongAdder dropped = new LongAdder();
 
-    /** The addresses that the user has named at the start; on a host, also those on which its groups disagree. */
+    /**
+     * Alternative addresses of servers: those that the user gave at the start and, on a host, those of a server for
+     * which the groups have different addresses.
+     */
     private Map<NodeId, List<String>> hints = Map.of();
 
     /** Those of {@link #peers} that no configuration names. They are removed when they disconnect. */
@@ -89,7 +92,10 @@ final class Peers implements Acceptor.Listener {
         }
     }
 
-    /** Connects back, so that the server can be answered. */
+    /**
+     * Opens a connection to the server that has just connected: each connection carries messages in one direction only,
+     * so answers need their own.
+     */
     @Override
     public void connected(Endpoint server) {
         if (!peers.containsKey(server.id())) {

@@ -173,7 +173,8 @@ final class RunningTransport implements RiskSource {
         try {
             HandshakeCodec.decodeResponse(HandshakeCodec.encode(new HelloResponse.Refused("a trial")));
         } catch (MalformedMessageException e) {
-            throw new TransportException("protobuf-java cannot read what it has written", e);
+            throw new TransportException(
+                    "protobuf-java cannot read what it has written: check its version on the class path", e);
         }
     }
 

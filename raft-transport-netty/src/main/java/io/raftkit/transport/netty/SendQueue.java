@@ -40,14 +40,17 @@ final class SendQueue {
     private final Deque<EncodedMessage> bulk = new ArrayDeque<>();
     private long bytes;
 
-    /** The heartbeats in {@link #first} that may have superseded another. */
+    /** The number of heartbeats added to {@link #first} since superseded ones were last dropped. */
     private int newHeartbeats;
 
     private boolean hasGrown;
     private @Nullable GroupId firstGroup;
     private boolean isShared;
 
-    /** The groups that have lost messages since the queue was last half empty, and those not reported yet. */
+    /**
+     * The groups that have lost messages since the queue was last half empty. {@link #unreported} has those that
+     * {@link #takeCongested} has not returned yet.
+     */
     private final Set<GroupId> congested = new HashSet<>();
 
     private final List<GroupId> unreported = new ArrayList<>();

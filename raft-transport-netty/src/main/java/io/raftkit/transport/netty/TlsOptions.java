@@ -38,7 +38,7 @@ public final class TlsOptions {
     private final boolean openSsl;
     private final Duration reloadPeriod;
 
-    /** Has either {@code source}, or {@code keys} and {@code trust}. */
+    /** Either {@code source} is set, or both {@code keys} and {@code trust} are. */
     private TlsOptions(
             @Nullable CredentialSource source,
             @Nullable KeyManagerFactory keys,
@@ -89,7 +89,8 @@ public final class TlsOptions {
 
     /**
      * Keys and trusted certificates from the application. Both factories must be initialized. The keys and certificates
-     * that their managers return may change at any time, so the node neither checks its own nor reports its expiry.
+     * that their managers return may change at any time, so the node neither checks its own certificate nor reports
+     * when it expires.
      */
     public static TlsOptions of(KeyManagerFactory keys, TrustManagerFactory trust) {
         return new TlsOptions(null, keys, trust, false, DEFAULT_RELOAD_PERIOD);

@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 /**
  * Shared by all connections of one transport.
  *
- * @param membership returns the current one; call it only on the event loop
+ * @param membership returns the current membership; call it only on the event loop
  * @param receiver takes received messages
  * @param unknownFields counts messages of newer versions
  */

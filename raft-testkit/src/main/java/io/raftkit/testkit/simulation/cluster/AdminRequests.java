@@ -189,7 +189,10 @@ public final class AdminRequests implements Observer {
                 .toList();
     }
 
-    /** A member requested without an incarnation may have been admitted with the disk that is now lost. */
+    /**
+     * Updates pending changes that add this node without naming an incarnation. The leader may have admitted the node
+     * with the disk that is now lost, so they are treated as if they named a lost disk.
+     */
     @Override
     public void wiped(NodeId node) {
         for (Request request : pending) {

@@ -38,7 +38,8 @@ public final class ClientCalls {
     /**
      * Sends a request, and reports its outcome.
      *
-     * @param open the unanswered requests of the process in which the client runs; it has this one until the answer
+     * @param open the unanswered requests of the process in which the client runs; {@code request} stays in this set
+     *     until it is answered
      */
     public ClientRequest call(
             Set<ClientRequest> open,

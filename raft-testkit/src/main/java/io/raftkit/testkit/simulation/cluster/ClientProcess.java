@@ -104,7 +104,7 @@ public final class ClientProcess implements RaftAccess, SessionLink, VirtualTime
         return answer;
     }
 
-    /** A simulated cluster keeps its id. */
+    /** Ignores the required cluster id, because the id of a simulated cluster does not change. */
     @Override
     public CompletableFuture<Applied> applyRequest(Bytes request, ClusterId only) {
         return applyRequest(request);

@@ -129,7 +129,7 @@ public final class ClusterBootstrap {
         return logged == null ? null : logged.getValue();
     }
 
-    /** The address of a node; without real addresses, the one that it has until an administrator changes it. */
+    /** The address at which a node runs: the one given to {@link #move}, or else {@code <id>:7000}. */
     public Endpoint endpoint(NodeId id) {
         return moved.getOrDefault(id, new Endpoint(id, id + ":7000"));
     }

@@ -59,8 +59,8 @@ public record ClusterSettings(
     }
 
     /**
-     * Sends snapshots in pieces of 8 KiB at least. Smaller ones suit a state of a few hundred bytes: this network
-     * reorders them, and the receiver requests them again.
+     * Raises the size of snapshot chunks to at least 8 KiB. Smaller chunks are only practical for a state of a few
+     * hundred bytes, because the simulated network reorders chunks, and the receiver must then request them again.
      */
     public ClusterSettings withLargeSnapshots() {
         int chunk = Math.max(config.snapshotChunkBytes(), 1 << 13);
@@ -75,7 +75,10 @@ public record ClusterSettings(
         return new ClusterSettings(number, spares, config, network, disk, jitterNanos, drift);
     }
 
-    /** Replaces network and disks by healthy ones. As the codec is slow, only the seeds that have drawn it use it. */
+    /**
+     * Replaces network and disks by healthy ones. Whether messages pass through the codec stays as it is: encoding is
+     * slow, so only some seeds enable it.
+     */
     public ClusterSettings withHealthyHardware() {
         var lossless = new SimulatedNetwork.Conditions(100 * MICRO, MILLI, 0, 0, 0, 0, network.encoded());
         return new ClusterSettings(members, spares, config, lossless, HEALTHY_DISK, jitterNanos, drift);

@@ -14,23 +14,30 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Adds features of the product to one run of nodes or hosts. RaftKit's own tests implement it; simulations of users
- * have {@link #NONE}. The methods that take a group and a node are called at each start of that node.
+ * Hooks through which a test exercises further features of RaftKit in one simulated run of nodes or hosts. RaftKit's
+ * own tests implement it; simulations of users have {@link #NONE}. The methods that take a group and a node are called
+ * at each start of that node.
  */
 public interface Extension {
     /** Changes nothing. */
     Extension NONE = new Extension() {};
 
-    /** In the leader's reason for refusing a node that lacks a feature or a version in use. */
+    /**
+     * Part of the message with which a leader refuses a node that lacks a feature or a version that the cluster uses.
+     * The simulation recognises such refusals by this text.
+     */
     String OLD_VERSION = "start it with the version of the members";
 
     /** The run begins. No machine has started, and faults will occur for {@code faultNanos}. */
     default void begin(Machines machines, long faultNanos) {}
 
-    /** The faults have ended, and the checks of liveness come next. May stop the clients, and run the simulation. */
+    /**
+     * Called after the fault phase, before liveness is checked. The extension may stop the clients, and let the
+     * simulation run on.
+     */
     default void afterFaults(Runnable stopClients) {}
 
-    /** All other checks have passed. May run the simulation. */
+    /** Called after all other checks have passed. The extension may let the simulation run on. */
     default void finish() {}
 
     /** Creates the state machine in place of that of the {@link SystemUnderTest}. */
@@ -59,12 +66,12 @@ public interface Extension {
     /** Changes the settings of a group on a host. */
     default void configure(NodeId host, GroupBuilder builder) {}
 
-    /** Follows the settings in the report of a failure. */
+    /** Returns text that a failure report prints after the settings of the run. */
     default String describe() {
         return "";
     }
 
-    /** See {@code SkippingLoops.thresholdDivisor}. */
+    /** The divisor for fixed thresholds of a node, such as an hour, that a short run would otherwise never reach. */
     default int thresholdDivisor() {
         return 1;
     }

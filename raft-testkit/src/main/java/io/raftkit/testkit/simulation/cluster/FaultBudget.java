@@ -89,7 +89,10 @@ public final class FaultBudget implements Observer {
         return all;
     }
 
-    /** Leaders promote learners without a request. In the worst case, the learners without their data become voters. */
+    /**
+     * Whether a majority of the voters has intact disks, in both halves of a joint configuration. A leader promotes
+     * learners on its own, so this assumes the worst case: all learners that have lost their disk become voters.
+     */
     private static boolean hasIntactMajority(Configuration configuration, Predicate<Member> hasLostDisk) {
         long learners = configuration.members().stream()
                 .filter(member -> member.suffrage() == Suffrage.LEARNER)

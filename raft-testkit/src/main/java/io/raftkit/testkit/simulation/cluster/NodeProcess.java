@@ -30,7 +30,10 @@ import org.jspecify.annotations.Nullable;
 /** One process of a node, from its start to its crash or stop. */
 final class NodeProcess implements VirtualTime.Owner, NodeListener {
 
-    /** Requests linger in one of this many seeds, and longer than by default: simulated clients are slow. */
+    /**
+     * In one of this many seeds, nodes let requests linger, that is, wait to batch them with later ones. They wait
+     * longer than by default, because simulated clients send slowly. In all other seeds, requests do not wait.
+     */
     private static final int SEEDS_PER_LINGER = 6;
 
     private static final Duration LINGER = Duration.ofMillis(6);
@@ -195,11 +198,15 @@ final class NodeProcess implements VirtualTime.Owner, NodeListener {
         cluster.note(node.id() + " detects that " + member + " lost its data");
     }
 
-    /** This is a violation, because all nodes run correct code and no disk is rolled back. */
+    /**
+     * Reports a violation if the node ignores a message as suspicious. That must not happen, because all nodes run
+     * correct code and no disk is rolled back.
+     */
     @Override
     public void suspicious(NodeId from, String what) {
         if (what.contains(Extension.OLD_VERSION) && !isOldMember(from)) {
-            return; // the cluster has begun to use a feature after this node was removed or upgraded
+            // An expected refusal of an old version: the sender is no member, or has been upgraded since.
+            return;
         }
         cluster.observers()
                 .report(new Violation(

@@ -224,7 +224,7 @@ public final class SimulatedCluster implements Machines {
     @Override
     public void inject(FaultKind kind, Supplier<String> what, Runnable action) {
         if (isCalm && kind != FaultKind.REQUEST && kind != FaultKind.POWER) {
-            return; // only the administrator goes on
+            return; // a calm period allows only administrative requests and starts of spare nodes
         }
         schedule.admit(kind, time.now(), what).ifPresent(fault -> {
             if (kind.isNoted()) {
@@ -284,8 +284,9 @@ public final class SimulatedCluster implements Machines {
     }
 
     /**
-     * Begins or ends a calm period. Pauses and hanging disks end at their own time. So do crashes if there is a leader,
-     * which lets nodes fall far behind.
+     * Begins or ends a calm period, in which no faults are injected and all links work. Pauses and hanging disks that
+     * have begun last as long as planned. Crashed nodes restart at once only if no node is a leader; otherwise they
+     * stay down as planned, so that they fall far behind.
      */
     public void calm(boolean begins) {
         isCalm = begins;

@@ -221,7 +221,7 @@ final class CheckedLogStore implements LogStore, RiskSource {
         return RiskSource.of(store);
     }
 
-    /** Unless a write has failed, all writes are durable afterwards. */
+    /** Closes the store. Unless a write has failed, all pending writes count as durable afterwards. */
     @Override
     public void close() {
         store.close();

@@ -17,7 +17,7 @@ public interface Machines {
     /** All machines, in a fixed order. */
     List<Machine> all();
 
-    /** Whether the logs are the simulator's own, which can be told that a record is corrupt. */
+    /** Whether the machines use the simulator's own log stores, into which a corrupt record can be injected. */
     boolean hasSimulatedLogs();
 
     /** Runs {@code action}, unless the simulation leaves this fault out. */

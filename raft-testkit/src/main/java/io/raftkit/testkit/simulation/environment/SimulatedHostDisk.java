@@ -42,7 +42,7 @@ public final class SimulatedHostDisk implements HostDisk {
         return new Log(contexts);
     }
 
-    /** It has no files. */
+    /** Always empty: this disk has no files that could exceed a limit. */
     @Override
     public Optional<String> excess() {
         return Optional.empty();

@@ -7,9 +7,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 
-/** The time that the log of a cluster has skipped, which nodes that start later skip too. Thread-safe. */
+/**
+ * The total time by which a test has advanced the timestamps of a cluster's log. A node that starts later skips the
+ * same total at its start. Thread-safe.
+ */
 public final class SkippedTime {
-    /** Nodes count nanoseconds since 1970 in a long. */
+    /** The limit of 100 years keeps the time in range: nodes count nanoseconds since 1970 in a long. */
     private static final Duration MOST = Duration.ofDays(36_525);
 
     private final Map<NodeId, LongFunction<CompletableFuture<?>>> nodes = new LinkedHashMap<>();
@@ -18,12 +21,16 @@ public final class SkippedTime {
     /** Returns its argument if it can be skipped. */
     public static Duration checked(Duration time) {
         if (time.isNegative() || time.compareTo(MOST) > 0) {
-            throw new IllegalArgumentException("the time that passes must be 0 to 100 years in all, not " + time);
+            throw new IllegalArgumentException("the time to skip must be 0 to 100 years in total, but is " + time);
         }
         return time;
     }
 
-    /** See {@code SkippingLoops.connect}. */
+    /**
+     * Registers a node that starts, and lets it skip the total so far.
+     *
+     * @param skipTo takes the total of skipped milliseconds; its result completes when new commands have that time
+     */
     public synchronized void connect(NodeId id, LongFunction<CompletableFuture<?>> skipTo) {
         nodes.put(id, skipTo);
         if (!sum.isZero()) {
@@ -31,7 +38,10 @@ public final class SkippedTime {
         }
     }
 
-    /** Returns the confirmation of each node; one that has stopped gives none. */
+    /**
+     * Lets all nodes skip {@code time}. Returns a future for each node, which completes when that node has skipped it.
+     * A node that has stopped never confirms.
+     */
     public synchronized Map<NodeId, CompletableFuture<?>> skip(Duration time) {
         sum = checked(sum.plus(checked(time)));
         Map<NodeId, CompletableFuture<?>> confirmations = new LinkedHashMap<>();

@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 public final class UserHostDisk implements HostDisk {
     private static final int MAX_CHANGES_IN_CRASH = 12;
 
-    /** The bytes that a store may add to each entry, and need for each replica, and still count as live. */
+    /**
+     * The overhead per entry that counts as live data when the size of the files is checked. {@link #REPLICA_BYTES} is
+     * the same per replica.
+     */
     private static final int RECORD_BYTES = 64;
 
     private static final int REPLICA_BYTES = 256;
@@ -32,7 +35,7 @@ public final class UserHostDisk implements HostDisk {
      * The shared log under test.
      *
      * @param opener opens it in a directory
-     * @param spareBytes how many bytes its files may have beyond twice the live ones
+     * @param spareBytes the allowed overhead: its files may take twice the size of the live data, plus this many bytes
      */
     public record Store(Function<Path, SharedLog> opener, long spareBytes) {}
 
@@ -74,7 +77,7 @@ public final class UserHostDisk implements HostDisk {
         private final SharedLog log;
         private final Function<GroupId, StoreContext> contexts;
 
-        /** The last opening of each replica. */
+        /** The log store that was opened last for each replica. */
         private final Map<GroupId, CheckedLogStore> opened = new TreeMap<>();
 
         private final long failedSyncsBefore = files.failedSyncs();
@@ -177,7 +180,8 @@ public final class UserHostDisk implements HostDisk {
             try {
                 log.close();
             } catch (StorageException expected) {
-                // It has released what it holds in this process.
+                // Closing may fail without power. It only serves to release the resources that the log holds in this
+                // JVM.
             }
             files.crash(random);
             running.forEach(CheckedLogStore::recordPossible);

@@ -18,8 +18,9 @@ import java.util.random.RandomGenerator;
  */
 public final class VirtualLoops implements SkippingLoops {
     /**
-     * A task takes effect at its start, so the clock that shows it its own duration runs ahead of all others. This is
-     * enough to end a batch of commands.
+     * The limit for how far the clock of a running task may be ahead of virtual time. Virtual time stands still during
+     * a task, so the task's loop adds the simulated {@linkplain VirtualTime#work(long) work} to its clock, which lets
+     * the task measure its own duration. 25 ms is enough to make a node end a batch of commands.
      */
     private static final long MAX_CLOCK_LEAD_NANOS = 25_000_000;
 
@@ -79,7 +80,8 @@ public final class VirtualLoops implements SkippingLoops {
     }
 
     /**
-     * The next thread that reads the wall clock is paused just before, and so after it has read the monotonic clock.
+     * Pauses the next thread that reads the wall clock, just before that read. The pause thus falls between the
+     * thread's readings of the monotonic clock and the wall clock.
      */
     public void pauseBetweenClocks(long nanos) {
         pauseNanos = nanos;

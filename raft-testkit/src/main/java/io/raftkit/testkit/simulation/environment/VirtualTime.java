@@ -102,7 +102,7 @@ public final class VirtualTime {
         now += nanos;
     }
 
-    /** The running task takes so much longer. Only its own event loop waits for it. */
+    /** Adds {@code nanos} to the duration of the running task. This delays only the task's own event loop. */
     public void work(long nanos) {
         work += nanos;
     }

@@ -47,7 +47,10 @@ final class ConfigurationGenerator {
         };
     }
 
-    /** A wrong address, or the right one if nodes need it to find each other. */
+    /**
+     * Draws a new address for a member. It is a made-up one, unless nodes need the real addresses to reach each other
+     * in this run.
+     */
     private String address(NodeId id) {
         String wrong = id + ":" + random.nextInt(7001, 7004);
         return cluster.bootstrap().hasRealAddresses()

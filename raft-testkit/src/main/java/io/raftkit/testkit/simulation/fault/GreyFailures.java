@@ -29,7 +29,7 @@ public final class GreyFailures implements Observer {
      * @param hangNanos between hanging disks
      * @param disconnectNanos between connections that close although both nodes are up
      * @param noticed probability that a peer notices a crash by its closed connection
-     * @param trigger probability of a fault at a node in transition
+     * @param trigger probability of a fault at a node in transition, as {@link TransitionDetector} defines it
      */
     public record Rates(long partitionNanos, long hangNanos, long disconnectNanos, double noticed, double trigger) {
         /** No grey failures. */
@@ -217,7 +217,7 @@ public final class GreyFailures implements Observer {
         }
     }
 
-    /** May inject a fault at a node in transition. */
+    /** May inject a fault at a node that {@link TransitionDetector} has reported. */
     public void onTransition(NodeId id) {
         if (!stopped && Draw.chance(random, rates.trigger())) {
             switch (random.nextInt(6)) {

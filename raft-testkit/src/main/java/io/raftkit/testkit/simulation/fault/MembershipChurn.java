@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Requests random membership changes and transfers of leadership, replaces disks, and starts and stops spare nodes; at
- * random times and at nodes in transition. A node may refuse a request. Every requested configuration keeps a majority
- * of intact disks, so that the cluster can continue if it is committed.
+ * random times and at nodes in transition (see {@link TransitionDetector}). A node may refuse a request. Every
+ * requested configuration keeps a majority of intact disks, so that the cluster can continue if it is committed.
  */
 public final class MembershipChurn {
     /** Kinds of operations. */
@@ -145,7 +145,7 @@ public final class MembershipChurn {
         }
     }
 
-    /** The index of the current committed configuration, or of an earlier one that differs only in its levels. */
+    /** The index of the last configuration that changed more than the feature level or the application version. */
     private long lastChangeOfMembers(NodeStatus status) {
         Configuration current = status.configuration();
         long last = status.configurationIndex();

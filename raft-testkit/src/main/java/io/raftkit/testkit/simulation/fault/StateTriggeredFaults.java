@@ -69,7 +69,10 @@ public final class StateTriggeredFaults implements Observer {
                     random.nextLong(40 * timeout));
         }
 
-        /** Leaders vanish while they send entries, and candidates restart before their requests arrive. */
+        /**
+         * A plan that provokes failovers: leaders are cut off while they send entries, candidates restart before their
+         * vote requests arrive, and voters restart after they vote.
+         */
         private static Plan failovers(long timeout) {
             Map<CriticalEvent, Trigger> triggers = new EnumMap<>(CriticalEvent.class);
             triggers.put(CriticalEvent.SENT_BEFORE_DURABLE, new Trigger(0.4, EnumSet.of(Action.UNPLUG)));

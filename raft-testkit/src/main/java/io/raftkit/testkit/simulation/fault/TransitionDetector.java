@@ -39,7 +39,10 @@ public final class TransitionDetector implements Observer {
         truncating = write.truncateAfter() < node.log().last().index();
     }
 
-    /** Reports truncations and new configurations; joint configurations count twice. */
+    /**
+     * Reports truncations and new configurations. A joint configuration is reported twice, which makes a fault at that
+     * moment more likely.
+     */
     @Override
     public void written(NodeView node, long from) {
         if (truncating) {

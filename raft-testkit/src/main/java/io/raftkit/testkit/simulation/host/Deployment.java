@@ -38,7 +38,7 @@ public final class Deployment {
     private final SortedMap<NodeId, SimulatedHost> hosts = new TreeMap<>();
     private final SortedMap<GroupId, SimulatedGroup> groups = new TreeMap<>();
 
-    /** Also the groups that were deleted. */
+    /** All groups of the run, including deleted ones. */
     private final List<SimulatedGroup> allGroups = new ArrayList<>();
 
     private ClusterSettings settings;
@@ -99,7 +99,10 @@ public final class Deployment {
         return settings.electionTimeout();
     }
 
-    /** {@code count} times the longest time before a node stands for election, on the slowest clock. */
+    /**
+     * The duration of {@code count} waits in nanoseconds. A wait is the longest time that can pass before a node starts
+     * an election, on the slowest clock.
+     */
     long waits(int count) {
         return (long) (timeout() * TIMEOUTS_PER_WAIT * count / (1 - settings.drift()));
     }

@@ -15,7 +15,7 @@ import java.util.SplittableRandom;
  * Everything that a seed decides about a run of hosts, before it begins.
  *
  * @param settings the groups' configuration, the network and the disks; {@code members} is the number of hosts
- * @param limits those of each host
+ * @param limits the limits of each host
  * @param mostMembers the largest number of members that a new group has
  * @param faultNanos duration of the fault phase
  * @param faults mean time between two faults of each kind that occurs
@@ -70,7 +70,7 @@ public record HostPlan(
                 .heartbeatInterval(standalone.config().electionTimeout().dividedBy(Draw.one(random, 3, 3, 3, 5)))
                 .build();
         ClusterSettings settings = standalone.ofMembers(machines).with(config);
-        if (random.nextBoolean()) { // few groups fall quiet on a bad network
+        if (random.nextBoolean()) { // often use a healthy network: on a bad one, few groups become quiet
             settings = settings.withHealthyHardware();
         }
         long timeout = settings.electionTimeout();

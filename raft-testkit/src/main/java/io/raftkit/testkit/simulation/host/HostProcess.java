@@ -38,7 +38,7 @@ final class HostProcess implements VirtualTime.Owner, HostListener, SimulatedNet
     private final SplittableRandom random;
     private final List<SimulatedSnapshotStore> snapshots = new ArrayList<>();
 
-    /** The nodes that were set up last, and may start. */
+    /** For each group, the node that the application has configured last and that the host has not started yet. */
     private final Map<GroupId, ReplicaNode> prepared = new HashMap<>();
 
     private final List<ReplicaNode> running = new ArrayList<>();
@@ -127,7 +127,7 @@ final class HostProcess implements VirtualTime.Owner, HostListener, SimulatedNet
         log.powerOffSoon();
     }
 
-    /** Whether failures of nodes no longer count. */
+    /** Whether the process has ended or is losing power. The simulation then ignores failures of its nodes. */
     boolean isEnding() {
         return isPowerFailing || terminated;
     }
@@ -162,7 +162,7 @@ final class HostProcess implements VirtualTime.Owner, HostListener, SimulatedNet
         diskFailed();
     }
 
-    /** Cuts the power, often while states commit to {@code files}. */
+    /** Cuts the power, often in the middle of a state machine's commit to {@code files}. */
     void crash(CrashFileSystem files) {
         terminated = true;
         log.crash();
@@ -182,7 +182,10 @@ final class HostProcess implements VirtualTime.Owner, HostListener, SimulatedNet
         running.forEach(ReplicaNode::end);
     }
 
-    /** Reports the statuses that the last event has changed. It may have been one of any group. */
+    /**
+     * Reports the statuses that the last event has changed. Checks every node, because the event may belong to any
+     * group.
+     */
     void reportStatuses() {
         host.limitDirectory();
         for (int i = 0; i < running.size() && !terminated; i++) {

@@ -140,7 +140,10 @@ public final class HostRun {
                 .findFirst();
     }
 
-    /** Waits until no group has a problem. That may take long, if the lagging replicas advance. */
+    /**
+     * Waits until no group has a problem, and otherwise reports a violation of liveness. The wait is extended a limited
+     * number of times while lagging replicas make progress.
+     */
     private void require(Function<SimulatedGroup, Optional<String>> problem) {
         BooleanSupplier isFine = () -> deployment.groups().stream()
                 .allMatch(group -> problem.apply(group).isEmpty());
@@ -159,7 +162,7 @@ public final class HostRun {
         }
     }
 
-    /** Changes when a replica catches up, or is removed. */
+    /** A measure of progress: the value changes when a lagging replica applies entries, or a replica is removed. */
     private long backlog() {
         long backlog = deployment.hostCounters().removals;
         for (SimulatedGroup group : deployment.groups()) {
@@ -202,7 +205,10 @@ public final class HostRun {
         }
     }
 
-    /** The host is back before the others miss it, but it no longer leads. */
+    /**
+     * Crashes a host and starts it at once. It is back before the others notice its absence, but it no longer leads any
+     * group.
+     */
     private static void restart(SimulatedHost host) {
         host.crash();
         host.start();

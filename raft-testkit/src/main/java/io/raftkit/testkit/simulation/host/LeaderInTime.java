@@ -10,17 +10,19 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Each group that has a majority elects a leader in time, although no client sends a request that would wake it.
+ * Checks that each group that has a majority elects a leader in time, although no client sends a request that would
+ * wake the group.
  *
- * <p>A quiet group finds a lost leader at its next rare heartbeat at the latest. That must not be the usual way, so
- * after a single fault on a good network, a follower must also give up the leader within two waits.
+ * <p>A quiet group is an idle one that relies on the heartbeats between hosts. At the latest, it detects the loss of
+ * its leader at its own next heartbeat, which is rare. That must be the exception: after a single fault on a good
+ * network, a follower must stop following the lost leader within two {@linkplain Deployment#waits election waits}.
  */
 final class LeaderInTime {
     private static final String NAME = "Leader In Time";
     private static final int WAITS_TO_NOTICE = 2;
     private static final int WAITS_TO_ELECT = 10;
 
-    /** The longest time for which a missed wake-up lasts. */
+    /** The most election waits for which a quiet group may overlook the loss of its leader. */
     private static final int WAITS_TO_WAKE = 4;
 
     private final Deployment deployment;
@@ -29,12 +31,15 @@ final class LeaderInTime {
         this.deployment = deployment;
     }
 
-    /** After faults of any kind have ended. */
+    /** Requires that each group elects a leader in time after the fault phase has ended. */
     void afterAllFaults(List<SimulatedGroup> groups) {
         requireLeaders(groups, node -> false, deployment.waits(WAITS_TO_WAKE + WAITS_TO_ELECT));
     }
 
-    /** Injects one fault into groups that have a leader; the nodes for which {@code isLost} is true drop out. */
+    /**
+     * Injects one fault, and requires that each group that keeps its majority has a leader again in time.
+     * {@code isLost} selects the nodes that the fault takes out.
+     */
     void after(Runnable fault, Predicate<ReplicaNode> isLost) {
         Map<SimulatedGroup, NodeStatus> orphans = new LinkedHashMap<>();
         List<SimulatedGroup> groups = new ArrayList<>();
@@ -56,7 +61,8 @@ final class LeaderInTime {
             throw deployment.failure(
                     group,
                     NAME,
-                    "all followers still follow " + lost.id() + ", " + WAITS_TO_NOTICE + " waits after it was lost",
+                    "all followers still follow " + lost.id() + ", " + WAITS_TO_NOTICE
+                            + " times the longest election timeout after it was lost",
                     null);
         });
         requireLeaders(groups, isLost, deployment.waits(WAITS_TO_ELECT));

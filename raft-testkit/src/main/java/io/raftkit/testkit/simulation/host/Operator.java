@@ -21,8 +21,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The application and its operator. They create, delete and move groups, start nodes that are closed, and repeat what
- * a fault has interrupted, until the hosts have what they want.
+ * Simulates the application and its operator. They create, delete and move groups, and start nodes that are closed.
+ * They repeat operations that a fault has interrupted, until the hosts are in the intended state.
  */
 final class Operator {
     /** A move or a drain. It is asked for again after each failure. */
@@ -92,7 +92,10 @@ final class Operator {
                 host.replicas().want(new SimulatedReplica.Origin(group, builder -> builder.members(endpoints))));
     }
 
-    /** Whether an operation on the members of a group may begin. One at a time leaves each group its majority. */
+    /**
+     * Whether an operation on the members of a group may begin. Only one runs at a time, so that the group keeps its
+     * majority.
+     */
     boolean isFree(SimulatedGroup group) {
         return group.isSettled()
                 && !isMoving(group)
@@ -106,7 +109,10 @@ final class Operator {
         return transfers.stream().anyMatch(transfer -> transfer.isDrain || transfer.groups.contains(group));
     }
 
-    /** A host that is down or paused keeps its old replica for a while. Such replicas must not be a majority. */
+    /**
+     * Whether the group may be deleted and created again. The hosts that {@code keeps} selects, such as those that are
+     * down or paused, keep their old replica for a while. These replicas must be fewer than half of the old group.
+     */
     boolean canRecreate(SimulatedGroup group, Predicate<SimulatedHost> keeps) {
         long kept = group.replicas().values().stream()
                 .map(SimulatedReplica::host)
@@ -214,8 +220,9 @@ final class Operator {
     }
 
     /**
-     * A member whose replica was replaced must leave before the new replica can join. So must a learner that was
-     * deleted with an earlier group while its request was under way: the leader cannot know that.
+     * Asks the leader to remove a member whose replica no longer exists, so that the new replica on that host can join.
+     * Either the replica was replaced, or it belonged to an earlier group of the same name and was deleted while its
+     * join request was in flight. The leader cannot detect the second case, and adds that replica as a learner.
      */
     private void removeLostMember(SimulatedGroup group) {
         group.leader().filter(leader -> leader.host().isActive()).ifPresent(leader -> {
@@ -241,7 +248,7 @@ final class Operator {
                 .flatMap(group -> source.replicas().of(group.id()).stream())
                 .toList();
         if (left.isEmpty()) {
-            transfers.remove(transfer); // a crash has hidden the success
+            transfers.remove(transfer); // the replicas have moved, but a crash has lost the answer
             return;
         }
         if (removeAsAdvised(transfer, left)) {
@@ -263,7 +270,10 @@ final class Operator {
         var unused = outcome.whenComplete((done, failure) -> ended(transfer, failure));
     }
 
-    /** A source that has missed the end of its move only learns that it is no member. Returns whether one was. */
+    /**
+     * Removes a replica from the source host if the failure of its move advises that. This happens when the source has
+     * missed the end of the move, and only learns that it is no longer a member. Returns whether a replica was removed.
+     */
     private boolean removeAsAdvised(Transfer transfer, List<SimulatedReplica> left) {
         if (!String.valueOf(transfer.failure).contains("Use remove(..) instead")) {
             return false;

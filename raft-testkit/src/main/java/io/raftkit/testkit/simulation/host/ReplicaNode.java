@@ -57,7 +57,10 @@ final class ReplicaNode implements NodeListener {
     private @Nullable NodeStatus status;
     private @Nullable ObservedDurableStateMachine onDisk;
 
-    /** The last applied index at which the disk may have failed a snapshot. The next one is due an interval later. */
+    /**
+     * The index up to which a missing snapshot is excused, for example because a disk fault may have made it fail. The
+     * next snapshot is due one interval after this index.
+     */
     private long excusedIndex;
 
     /** The most entries that were applied at once since the last snapshot, or while that was written. */
@@ -73,7 +76,10 @@ final class ReplicaNode implements NodeListener {
         this.deployment = deployment;
     }
 
-    /** A new replica does not exist yet when the application sets up its node. */
+    /**
+     * The replica of this node. It is looked up on first use, because a new replica does not exist yet when the
+     * application sets up its node.
+     */
     SimulatedReplica replica() {
         if (replica == null) {
             replica = host.replicas().existing(id);
@@ -113,8 +119,8 @@ final class ReplicaNode implements NodeListener {
                 if (raft != null
                         && applied.context().applicationVersion()
                                 < raft.supportedLevels().application()) {
-                    excusedIndex =
-                            Math.max(excusedIndex, applied.context().index()); // such a replay makes no snapshot due
+                    // Replaying commands of an earlier application version does not make a snapshot due.
+                    excusedIndex = Math.max(excusedIndex, applied.context().index());
                 }
                 group().observers().applied(replica().view(), applied);
             }
@@ -127,7 +133,8 @@ final class ReplicaNode implements NodeListener {
 
             @Override
             public void restored(NodeView placeholder, long index, long digest) {
-                // The status does not show the snapshot of a rebuild, which may end after its last command.
+                // After a rebuild of the state, the node's status does not show the restored snapshot. So read its
+                // index from the disk: it may be higher than that of the snapshot's last command.
                 DiskContents.StoredSnapshot last =
                         replica().view().disk().snapshots().peekLast();
                 excusedIndex = Math.max(
@@ -172,7 +179,8 @@ final class ReplicaNode implements NodeListener {
         long interval = config.snapshotEntries();
         long slack = 0;
         if (deployment.settings().snapshotPolicy().isEmpty()) {
-            slack = largestStep; // the wait for its turn is in proportion to the backlog at which the node decides
+            // A due snapshot waits for its turn, in proportion to the node's backlog when it decides to take one.
+            slack = largestStep;
             DiskContents.StoredSnapshot last =
                     replica().view().disk().snapshots().peekLast();
             double growth =
@@ -296,7 +304,7 @@ final class ReplicaNode implements NodeListener {
             closeLater();
         } else if (cause instanceof StateMachineException
                 && deployment.extension().handles(id, host.id(), cause)) {
-            closeLater(); // an earlier fault of the disk must not hide a corrupt state
+            closeLater(); // checked first, so that an earlier disk fault is not blamed for a corrupt state
         } else if (host.faults().explains(cause)) {
             group().trace().noted(host.id() + " has stopped because of its disk: " + cause);
             process.diskFailed();

@@ -75,7 +75,7 @@ public final class SimulatedHost implements Machine {
         return faults;
     }
 
-    /** The directory for all but the log and the snapshots. */
+    /** The directory for the host's files other than the log and the snapshots. */
     Path directory() {
         return files.directory("host");
     }
@@ -203,7 +203,7 @@ public final class SimulatedHost implements Machine {
         faults.brokeDown();
     }
 
-    /** Lets the directory have no space while the disk is full. */
+    /** Makes the file system of {@link #directory} report no free space as long as the simulated disk is full. */
     void limitDirectory() {
         if (isFull != faults.isFull()) {
             isFull = faults.isFull();

@@ -36,7 +36,7 @@ final class StoredReplicas {
     /** The replicas that the application wants to create. */
     private final SortedMap<GroupId, SimulatedReplica.Origin> wanted = new TreeMap<>();
 
-    /** The replicas that it has created in this way, with their groups. */
+    /** The replicas that were created at the application's request, with their groups. */
     private final Map<Incarnation, SimulatedGroup> requested = new HashMap<>();
 
     /** The groups that a move may create here. */
@@ -88,7 +88,9 @@ final class StoredReplicas {
         invited.add(group);
     }
 
-    /** Jobs may bring any group here, and take it away again. */
+    /**
+     * Allows replicas of any group to arrive on this host and to leave it, as administrative jobs may move any group.
+     */
     void inviteAll() {
         areAllInvited = true;
     }
@@ -125,7 +127,10 @@ final class StoredReplicas {
         }
     }
 
-    /** A creation or removal whose sync has failed may have had its effect. The next recovery decides. */
+    /**
+     * Whether both sets contain the same groups, apart from the {@code undecided} ones. The creation or removal of
+     * those has failed to sync, so only the next recovery of the log shows whether it took effect.
+     */
     static boolean agree(Set<GroupId> listed, Set<GroupId> expected, Set<GroupId> undecided) {
         return Stream.concat(listed.stream(), expected.stream())
                 .allMatch(group -> undecided.contains(group) || listed.contains(group) == expected.contains(group));
@@ -187,7 +192,8 @@ final class StoredReplicas {
         if (!replica.hasRun() && requested.containsKey(replica.incarnation())) {
             wanted.putIfAbsent(id, replica.origin()); // the application repeats the call that has failed
         }
-        // A move goes on after a failed creation, and after its target has discarded the replica of an earlier attempt.
+        // The host may still be the target of a move: a move continues after a failed creation, and after the target
+        // has discarded the replica of an earlier attempt.
         boolean isStillTarget = !id.equals(unwanted)
                 && !replica.isMoving()
                 && group.replicas().values().stream().anyMatch(SimulatedReplica::isMoving);

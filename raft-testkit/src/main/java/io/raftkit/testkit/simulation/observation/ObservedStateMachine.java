@@ -71,7 +71,10 @@ public class ObservedStateMachine implements StateMachine, StateRows, RiskSource
         return Bytes.wrap(buffer.array());
     }
 
-    /** One supplier makes all simulated states, and the oracles compare them. */
+    /**
+     * Opts out of the nodes' comparison of states at their start. It is not needed: the same supplier creates the state
+     * machines of all nodes, and the oracles compare them.
+     */
     @Override
     public boolean listRows(BiConsumer<Bytes, Bytes> rows) {
         return false;
@@ -155,9 +158,10 @@ public class ObservedStateMachine implements StateMachine, StateRows, RiskSource
     }
 
     /**
-     * Lets the node find the schemas, which only a state machine with layers has. Others stay hidden, because the node
-     * would refuse what simulations accept: one stateless object for all nodes, or a state on disk that is never
-     * committed.
+     * Exposes the state machine under test only if it wraps others itself, because only then can it have schemas for
+     * the node to find. Other state machines stay hidden, and so does a durable one that is run as a state on the heap.
+     * The node would otherwise refuse two setups that simulations accept: one stateless object for all nodes, and a
+     * state on disk that is never committed.
      */
     @Override
     public List<?> wrappedStateMachines() {

@@ -10,9 +10,9 @@ public final class PrefixHashes {
     private final Map<LogId, Long> hashes = new HashMap<>();
 
     /**
-     * Adds an entry.
+     * Records the prefix hash of an entry, unless one is known already.
      *
-     * @return the known hash if the entry has another one in this log; otherwise null
+     * @return the known hash if it differs from {@code hash}; otherwise null
      */
     @Nullable
     public Long conflicting(LogId id, long hash) {

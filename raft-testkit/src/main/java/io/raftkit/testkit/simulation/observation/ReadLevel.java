@@ -32,7 +32,7 @@ public record ReadLevel(Consistency consistency, long index, long staleNanos) {
         return new ReadLevel(Consistency.boundedStaleness(most), 0, most.toNanos());
     }
 
-    /** The level of any consistency; if it is a weak one, the answer is not checked. */
+    /** The level for {@code consistency}. Unless that is linearizable or by lease, the answer may be of any age. */
     public static ReadLevel of(Consistency consistency) {
         boolean isLinearizable = consistency.equals(Consistency.LINEARIZABLE) || consistency.equals(Consistency.LEASE);
         return new ReadLevel(consistency, 0, isLinearizable ? 0 : ANY_AGE);

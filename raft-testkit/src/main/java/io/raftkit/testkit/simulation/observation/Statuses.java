@@ -7,7 +7,10 @@ import java.util.Objects;
 public final class Statuses {
     private Statuses() {}
 
-    /** Runs after every event. The generated {@code equals} would take a fifth of a simulation's time. */
+    /**
+     * Whether two statuses are equal. This is written out because it runs after every event, where the generated
+     * {@code equals} would take a fifth of a simulation's time.
+     */
     public static boolean isSame(NodeStatus one, NodeStatus other) {
         return one.lastApplied() == other.lastApplied()
                 && one.commitIndex() == other.commitIndex()

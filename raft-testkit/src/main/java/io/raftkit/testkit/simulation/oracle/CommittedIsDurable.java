@@ -49,7 +49,7 @@ final class CommittedIsDurable implements Observer {
         }
     }
 
-    /** Several configurations may have been current during one event. */
+    /** All configurations that the node may have used during one event, which can append several of them. */
     private static List<Configuration> inForce(NodeView node, NodeStatus before, NodeStatus after) {
         List<Configuration> inForce = new ArrayList<>();
         inForce.add(before.configuration());

@@ -79,8 +79,9 @@ public final class CommittedLog implements Observer {
     }
 
     /**
-     * A recovery commits the whole log of its survivor. Any other node starts with the entries committed before; its
-     * log may differ there, if it is about to be replaced by a later snapshot.
+     * Checks a starting node only if its commit index exceeds the known one. That happens after a disaster recovery,
+     * which commits the whole log of the surviving node. Other nodes start with entries that were committed before, and
+     * are not checked: their log may differ if a later snapshot is about to replace it.
      */
     @Override
     public void started(NodeView node, NodeStatus status) {

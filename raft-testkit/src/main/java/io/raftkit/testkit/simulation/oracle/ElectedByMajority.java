@@ -45,7 +45,10 @@ final class ElectedByMajority implements Observer {
         }
     }
 
-    /** The outgoing half is empty unless the configuration is joint. */
+    /**
+     * Whether a majority of {@code voters} has voted. True for an empty set, which is the outgoing half of a
+     * configuration that is not joint.
+     */
     private static boolean isMajority(Set<NodeId> given, Set<NodeId> voters) {
         long votes = voters.stream().filter(given::contains).count();
         return voters.isEmpty() || 2 * votes > voters.size();

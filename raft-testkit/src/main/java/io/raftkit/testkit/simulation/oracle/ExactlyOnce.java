@@ -11,8 +11,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A state contains every command of the log once. Those of a session are applied in the order in which its client
- * proposed them, however often it has sent them, except for prepared commands that their handles apply.
+ * A state contains every command of the log once. The commands of a session are applied in the order in which its
+ * client proposed them, however often it has sent them. The exception is a prepared command that is applied through its
+ * handle: that request has no place in the session's order.
  */
 final class ExactlyOnce implements Observer {
     private static final String NAME = "Exactly Once";

@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Derives from the committed log which commands the state machine must apply (diss. 6.3). A session's command is
- * applied if the session is open, the previous command was applied, and this one was not applied yet. A prepared
- * command is applied by the first request with its ticket, unless that skips it.
+ * applied if the session is open, the previous command was applied, and this one was not applied yet. Several requests
+ * may carry the same prepared command, which its ticket identifies. Only the first counts: it applies the command,
+ * unless it is a {@code Skip} request.
  *
  * <p>Like the session table of a node, but without the answers and limits, which no simulation reaches.
  */

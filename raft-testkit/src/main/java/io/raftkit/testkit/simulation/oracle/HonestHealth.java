@@ -24,7 +24,10 @@ import java.util.function.LongSupplier;
  * its entries are not committed, its disk finishes no write, or none of its messages arrives.
  */
 final class HonestHealth implements Observer {
-    /** A node needs up to four timeouts by its own clock, which may be slow, and its tasks are delayed. */
+    /**
+     * The election timeouts within which a node must report a problem. It needs up to four by its own clock; the rest
+     * allows for a slow clock and delayed tasks.
+     */
     private static final int MAX_TIMEOUTS = 6;
 
     private static final long NEVER = Long.MAX_VALUE;
@@ -47,7 +50,7 @@ final class HonestHealth implements Observer {
 
     private final Map<NodeId, Watched> running = new TreeMap<>();
 
-    /** A pause outlasts a process: it is one of the machine. */
+    /** The end of each node's pause. A pause affects the whole machine, so it continues if the node restarts. */
     private final Map<NodeId, Long> pausedUntil = new TreeMap<>();
 
     private final CommittedLog committedLog;

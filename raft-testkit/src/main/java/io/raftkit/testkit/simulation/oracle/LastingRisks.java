@@ -9,13 +9,22 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The alarms that must end once all faults have. It acts only if there is one, and after all other events of a run. */
+/**
+ * Checks that nodes stop reporting alerts (risks for which {@code isAlarm} is true) once all faults have ended. The
+ * check acts only if a node still reports one, and only after all other events of the run.
+ */
 public final class LastingRisks {
 
-    /** A late message of a former cluster is reported for 30 s of a clock that may be slow. */
+    /**
+     * How long the risk {@code OTHER_CLUSTER} may last. A node reports it for 30 s after a late message from a former
+     * cluster, and its clock may be slow.
+     */
     public static final long OTHER_CLUSTER_NANOS = Duration.ofSeconds(40).toNanos();
 
-    /** The commands of the application under test decide whether its state is in doubt. */
+    /**
+     * The kinds of risks that may remain. {@code STATE_IN_DOUBT} always may, because it depends on the commands of the
+     * application under test.
+     */
     private final Set<Risk.Kind> justified = EnumSet.of(Risk.Kind.STATE_IN_DOUBT);
 
     /** @param isMemberGone whether the run ends with a member that is down or has lost its disk */
@@ -25,7 +34,10 @@ public final class LastingRisks {
         }
     }
 
-    /** Follows the advice of a failed snapshot, which an idle node does not repeat. It may fail in the application. */
+    /**
+     * Requests a snapshot if the node reports failing snapshots, as that risk advises: an idle node does not retry on
+     * its own. If this snapshot fails too, the application may be the cause, so the risk may remain.
+     */
     public void repair(RaftNode node) {
         if (node.risks().stream().anyMatch(risk -> risk.kind() == Risk.Kind.SNAPSHOTS_FAIL)) {
             var unused = node.snapshot().whenComplete((taken, failure) -> {

@@ -16,7 +16,10 @@ import java.util.Map;
 final class NoLeaseOverlap implements Observer {
     private final Map<NodeId, Long> leads = new HashMap<>();
 
-    /** Reads that a leader received after the election in a later term, with the term of the old leader. */
+    /**
+     * The reads that an outdated leader received after a later term had a leader. Maps the number of the request to the
+     * term of the outdated leader.
+     */
     private final Map<Long, Long> late = new HashMap<>();
 
     private long latest;

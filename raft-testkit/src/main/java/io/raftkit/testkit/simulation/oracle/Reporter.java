@@ -15,7 +15,10 @@ import java.util.function.Predicate;
 public record Reporter(
         RaftNode raft, boolean wasDamaged, boolean hasNamesake, Predicate<Risk.Kind> isCheckedElsewhere) {
 
-    /** A risk that names a fault that the simulation has not injected. Replicas never differ in it. */
+    /**
+     * Returns a reported risk that no injected fault justifies. {@code REPLICAS_DIFFER} is never justified, because the
+     * simulation does not make replicas diverge.
+     */
     Optional<Risk> falseRisk() {
         return raft.risks().stream()
                 .filter(risk -> !isCheckedElsewhere.test(risk.kind()))

@@ -191,7 +191,7 @@ final class PageContent {
                 : request.toString();
     }
 
-    /** The text of a command with the prefix of {@link ObservedStateMachine}. */
+    /** Formats a command that begins with the request number that {@link ObservedStateMachine} prepends. */
     private static String text(Bytes command) {
         if (command.length() < Long.BYTES) {
             return command.toString();

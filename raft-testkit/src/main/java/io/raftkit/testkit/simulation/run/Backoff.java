@@ -7,7 +7,7 @@ public final class Backoff {
     private final long timeout;
     private long nanos;
 
-    /** Waits from a quarter of this election timeout up to twice as long as it. */
+    /** Creates a backoff that grows from a quarter of the election timeout {@code timeout} to twice that timeout. */
     public Backoff(long timeout) {
         this.timeout = timeout;
     }

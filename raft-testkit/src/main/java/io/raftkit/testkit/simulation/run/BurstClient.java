@@ -104,7 +104,10 @@ public final class BurstClient {
         }
     }
 
-    /** Finds the limits of the nodes, and exceeds them now and then. */
+    /**
+     * The size of the next burst. It shrinks after a burst that was not fully acknowledged, and otherwise grows half of
+     * the time. Bursts thus stay near the limits of the nodes, and exceed them now and then.
+     */
     private int nextSize() {
         if (acknowledged < size) {
             return Math.max(Math.max(1, size / 2), acknowledged);

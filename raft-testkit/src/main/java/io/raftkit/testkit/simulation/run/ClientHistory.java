@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClientHistory implements Observer {
     private static final long NEVER = Operation.NEVER;
 
-    /** Above the numbers of all requests. */
+    /** The base for the operation numbers of timer commands; higher than the number of any client request. */
     private static final long FIRST_TIMER = 1_000_000_000;
 
     private record OpenRequest(ClientRequest request, Call call, long at) {
@@ -93,7 +93,8 @@ public final class ClientHistory implements Observer {
         long index = applied.context().index();
         if (applied.request() != AppliedCommand.TIMER) {
             indices.put(applied.request(), index);
-        } else if (indices.put(FIRST_TIMER + index, index) == null) { // no client can have seen its effect before
+        } else if (indices.put(FIRST_TIMER + index, index) == null) {
+            // A timer's command counts as invoked when a node first applies it: no client has seen its effect before.
             Call call = vocabulary.command(ObservedStateMachine.content(applied.command()));
             done.add(new Operation(FIRST_TIMER + index, "timer", call, Outcome.UNKNOWN, null, time.now(), NEVER));
         }
@@ -116,7 +117,10 @@ public final class ClientHistory implements Observer {
                 });
     }
 
-    /** The future that calls this would hide an exception. */
+    /**
+     * Translates a result. Saves an exception for {@link #history} to throw, because this runs in the callback of a
+     * future, which would swallow it.
+     */
     private @Nullable Object answer(Call call, Bytes result) {
         try {
             return vocabulary.answer(call, result);

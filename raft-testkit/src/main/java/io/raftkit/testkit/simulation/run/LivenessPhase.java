@@ -116,7 +116,7 @@ final class LivenessPhase {
         }
     }
 
-    /** Differing replicas are left to their own oracle. */
+    /** Whether all intact members are healthy. Ignores diverged replicas, which another oracle reports. */
     private boolean areHealthy() {
         return intactMembers().stream()
                 .flatMap(node -> node.raft().stream())
@@ -124,7 +124,10 @@ final class LivenessPhase {
                 .allMatch(cause -> cause == NodeHealth.Cause.NONE || cause == NodeHealth.Cause.REPLICAS_DIFFER);
     }
 
-    /** Members that have applied the same entries must give the same answers, even if their results were equal. */
+    /**
+     * Checks that members that have applied the same entries give the same answers to queries. Their states can differ
+     * even though all commands had equal results.
+     */
     private void membersAnswerAlike() {
         CommittedLog log = cluster.oracles().committedLog();
         long commands = log.commandsUpTo(log.lastIndex());
@@ -211,7 +214,10 @@ final class LivenessPhase {
         return statuses().stream().mapToLong(each -> last - each.lastApplied()).sum();
     }
 
-    /** A large state may take many waits to arrive, in which its receiver applies nothing. */
+    /**
+     * The bytes of snapshots received so far. They count as progress, because the transfer of a large snapshot can take
+     * many election timeouts, during which the receiver applies nothing.
+     */
     private long snapshotBytesReceived() {
         return intactMembers().stream()
                 .mapToLong(node -> node.view().disk().incoming().state.length())
@@ -304,7 +310,10 @@ final class LivenessPhase {
         return cluster.node(member.id()).raft().map(RaftNode::isSpare).orElse(false);
     }
 
-    /** A member added without the incarnation of its disk that already has data; the leader never promotes it. */
+    /**
+     * Whether the configuration names no incarnation for the member. This remains so if a node that already has data
+     * was added without the incarnation of its disk; the leader never promotes such a learner.
+     */
     private static boolean isWithoutIncarnation(Member member) {
         return member.incarnation().equals(Incarnation.UNKNOWN);
     }

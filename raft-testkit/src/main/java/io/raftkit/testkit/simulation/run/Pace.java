@@ -19,7 +19,10 @@ public record Pace(long faultNanos, long calmNanos, long nanosPerEntry) {
 
     private static final int CALM_TIMEOUTS = 5;
 
-    /** A run commits fewer, because no calm period follows its last faults. */
+    /**
+     * The target for the number of entries in a fault phase. A run commits fewer, because no calm period follows its
+     * last faults.
+     */
     private static final int ENTRIES_PER_RUN = 1_250;
 
     /** Draws the pace for a fault phase of this duration, which then has at least two calm periods. */

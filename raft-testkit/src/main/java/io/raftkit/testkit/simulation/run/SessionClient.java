@@ -50,7 +50,7 @@ final class SessionClient {
     private CompletableFuture<Session> session = new CompletableFuture<>();
     private long openedAt;
 
-    /** The latest state that has answered a command of the session, by the number of its commands. */
+    /** The number of commands in the newest state that has answered a command of this session. */
     private long seen;
 
     private int pending;

@@ -21,7 +21,9 @@ import org.jspecify.annotations.Nullable;
  * for another gets lease reads too, as long as its lease would have lasted.
  */
 final class StaleLeaderReads implements Observer {
-    /** A burst of writes needs no burst of reads. */
+    /**
+     * Limits the rounds of reads per election timeout, so that a burst of writes does not trigger one for each write.
+     */
     private static final int READS_PER_TIMEOUT = 20;
 
     private final SimulatedCluster cluster;

@@ -70,7 +70,10 @@ final class Workload {
         }
     }
 
-    /** The mean time between two requests of a client. They are rare while they would cost much and find little. */
+    /**
+     * The mean time between two requests of a client. It is at least half an election timeout in calm periods and while
+     * the log is ahead of its {@link Pace}: more requests would then slow the run and rarely find a bug.
+     */
     static long thinkNanos(SimulatedCluster cluster, RunPlan plan) {
         boolean isAhead = plan.pace()
                 .isAhead(

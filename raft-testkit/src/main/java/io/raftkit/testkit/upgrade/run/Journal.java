@@ -54,17 +54,17 @@ public final class Journal {
         this.compared = compared;
     }
 
-    /** In the order of the log. */
+    /** The applied commands, in log order. */
     public List<Effect> effects() {
         return List.copyOf(effects.values());
     }
 
-    /** Those since the state has last changed. */
+    /** The queries that were answered since the state last changed. */
     public List<Answer> answers() {
         return List.copyOf(answers.values());
     }
 
-    /** Those of the old version, in the order of the log. */
+    /** The old version's next timer after each command, in log order. */
     List<NextTimer> timers() {
         return List.copyOf(oldTimers.values());
     }
@@ -81,7 +81,10 @@ public final class Journal {
         }
     }
 
-    /** Wraps a state machine. A proxy passes on every method, on the heap and on disk alike. */
+    /**
+     * Wraps a state machine to record its results. A dynamic proxy delegates every method, so that one wrapper serves
+     * both state machines on the heap and durable ones.
+     */
     StateMachine observe(String node, boolean isNew, StateMachine machine) {
         isTyped &= machine.getClass().getPackageName().equals(Protocol.class.getPackageName());
         InvocationHandler handler = (proxy, method, arguments) -> {
@@ -98,7 +101,7 @@ public final class Journal {
                 };
             } catch (InvocationTargetException e) {
                 Throwable cause = e.getTargetException();
-                // A node names the snapshot only for an IOException.
+                // Wrap a failure of restore(): the node's error names the snapshot only for an IOException.
                 throw method.getName().equals("restore") && cause instanceof RuntimeException
                         ? new IOException(cause)
                         : cause;
@@ -121,7 +124,7 @@ public final class Journal {
         try {
             return Optional.of(new NextTimer(node, index, machine.nextTimer().orElse(null)));
         } catch (RuntimeException e) {
-            return Optional.empty(); // it does not stop a real node either
+            return Optional.empty(); // an exception from nextTimer() does not stop a real node either
         }
     }
 
@@ -176,7 +179,10 @@ public final class Journal {
         }
     }
 
-    /** Fails at the first difference. Inside {@code apply}, an error would only stop the node. */
+    /**
+     * Throws if a difference was recorded. It is not thrown where it is found: inside {@code apply}, an error would
+     * only stop the node.
+     */
     void requireAgreement() {
         if (difference != null) {
             throw new AssertionError(difference);
@@ -201,7 +207,7 @@ public final class Journal {
                                 .collect(Collectors.joining());
     }
 
-    /** Without the status that a typed state machine puts first. */
+    /** Formats a result, without the status byte with which the result of a typed state machine begins. */
     private String showResult(Bytes result) {
         try {
             return show(isTyped ? TYPED.result(result) : result);
@@ -210,7 +216,7 @@ public final class Journal {
         }
     }
 
-    /** As text, with escapes for other bytes. */
+    /** Formats bytes as text, with escapes for those that are not printable. */
     static String show(Bytes bytes) {
         StringBuilder text = new StringBuilder("'");
         for (int i = 0; i < Math.min(bytes.length(), MAX_SHOWN_BYTES); i++) {

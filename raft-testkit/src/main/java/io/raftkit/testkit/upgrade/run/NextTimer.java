@@ -4,9 +4,15 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.TimedCommand;
 import org.jspecify.annotations.Nullable;
 
-/** The earliest timer of a node after a command. It shows a deadline that no query may show. */
+/**
+ * The earliest timer of a node after a command. Timers are compared because they reveal deadlines that might not be
+ * visible to any query.
+ */
 public record NextTimer(String node, long index, @Nullable TimedCommand<Bytes> timer) {
-    /** The new version may add timers, so one with another command may come first. */
+    /**
+     * Whether the new version keeps this timer. It may add timers, so its earliest timer may also be one with another
+     * command that is due no later.
+     */
     boolean isKeptBy(NextTimer upgraded) {
         TimedCommand<Bytes> other = upgraded.timer;
         if (timer == null || timer.equals(other)) {

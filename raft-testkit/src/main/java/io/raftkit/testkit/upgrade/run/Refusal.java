@@ -4,7 +4,10 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The new version does not start, stops, is outvoted, or does not become active. That may have done no harm. */
+/**
+ * Signals that the upgrade was refused: the new version does not start, stops, diverges from the majority, or does not
+ * become active. Unlike other failures, a refusal may leave the data intact for the old version.
+ */
 final class Refusal extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -31,7 +31,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
-/** The data that a version has stored, and all that it has returned. FORMATS.md describes the file. */
+/**
+ * A recording of one application version: its log and snapshot, and the results and answers that it returned.
+ * FORMATS.md describes the file.
+ */
 public record Sample(
         int version,
         List<LogEntry> log,
@@ -89,7 +92,10 @@ public record Sample(
         timers.forEach(timer -> journal.add(timer, false));
     }
 
-    /** The recorded version, whose clients repeat its requests. No node can run it. */
+    /**
+     * A stand-in for the recorded version, which draws its commands and queries from the recorded ones. It has no state
+     * machine, so no node can run it.
+     */
     Version clients() {
         return new Version(
                 version,
@@ -128,7 +134,7 @@ public record Sample(
                 .collect(Collectors.joining(","));
     }
 
-    /** Without the ends of lines, which Git may change. */
+    /** Computes the checksum line. Line endings are excluded, because Git may change them. */
     private static String checksum(List<String> lines) {
         CRC32C checksum = new CRC32C();
         lines.forEach(line -> Bytes.utf8(line).update(checksum));
@@ -138,7 +144,8 @@ public record Sample(
     public static Sample readFrom(Path file) throws IOException {
         List<String> lines = Files.readAllLines(file, StandardCharsets.ISO_8859_1);
         if (lines.isEmpty() || !lines.get(0).equals(HEADING)) {
-            throw new IOException(file + " is no sample of Application.record, or a later RaftKit has written it");
+            throw new IOException(
+                    file + " is no sample file: Application.record did not write it, or a later RaftKit version did");
         }
         if (!lines.get(lines.size() - 1).equals(checksum(lines.subList(0, lines.size() - 1)))) {
             throw new IOException(file + " has changed since it was recorded: restore it from your repository");

@@ -20,7 +20,10 @@ final class Server {
             return (isNew ? "new" : "old") + " version " + version.number() + (isHeld ? ", held" : "");
         }
 
-        /** Fails: an old version that stops is harm, while a new one may only have refused. */
+        /**
+         * Reports a failure of a node. Throws a {@link Refusal} for the new version, which may only have declined the
+         * upgrade, and an {@link AssertionError} for the old version, which must never fail.
+         */
         void fail(String what, Throwable cause) {
             if (isNew) {
                 throw new Refusal(what, cause);
@@ -74,14 +77,17 @@ final class Server {
         }
     }
 
-    /** Whether the node's version and shapes are those of the cluster. */
+    /** Whether the node's application version and schemas are the active ones of the cluster. */
     boolean isInForce() {
         return node.status().configuration().levels().application()
                         == deployment.version().number()
                 && node.risks().stream().noneMatch(risk -> risk.kind() == Risk.Kind.VERSION_HELD);
     }
 
-    /** In virtual time, a leader cannot wait for a successor. */
+    /**
+     * Closes the node and its state machine. A leader does not wait for a successor first, because virtual time cannot
+     * pass during this call.
+     */
     void close() {
         node.close();
         if (machine instanceof AutoCloseable closeable) {

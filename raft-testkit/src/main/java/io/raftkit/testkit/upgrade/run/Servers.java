@@ -31,7 +31,10 @@ import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Nodes in virtual time, whose stores in memory outlast their restarts. Time passes only while none has failed. */
+/**
+ * Runs nodes in virtual time. Their stores are in memory, and survive restarts. Letting time pass throws as soon as a
+ * node has failed.
+ */
 final class Servers implements AutoCloseable {
     static final List<NodeId> FOUNDERS =
             Stream.of("n1", "n2", "n3").map(NodeId::of).toList();
@@ -50,12 +53,15 @@ final class Servers implements AutoCloseable {
     private final Journal journal;
     private final MemoryNetwork network;
 
-    /** A run without snapshots has no checkpoints either, so that it compares the replay after a crash. */
+    /**
+     * Whether nodes save a checkpoint when they stop. In a run without snapshots they do not, so that they replay the
+     * log as after a crash, and the results of that replay are compared.
+     */
     private final boolean savesCheckpoints;
 
     private boolean isCrashing;
 
-    /** Tells a node whether it is stopped or crashes. */
+    /** Event loops that tell a closing node whether to imitate a crash, in which case it saves no checkpoint. */
     private final class CrashingLoops implements SkippingLoops {
         private final VirtualLoops loops = loops();
 
@@ -93,7 +99,10 @@ final class Servers implements AutoCloseable {
         return new VirtualLoops(time, VirtualTime.Owner.SIMULATION, clock, random.split(), JITTER_NANOS);
     }
 
-    /** Recorded samples contain the ids, addresses and incarnations, so these must not change. */
+    /**
+     * The log store of a node. Its incarnation is derived from the id. Ids, addresses and incarnations must not change,
+     * because recorded samples contain them.
+     */
     MemoryLogStore log(NodeId id) {
         return logs.computeIfAbsent(
                 id,
@@ -117,7 +126,7 @@ final class Servers implements AutoCloseable {
         return new TreeMap<>(deployed);
     }
 
-    /** Starts a node, unless it runs. One that is no founder joins. */
+    /** Starts a node, unless it is running. A node that is not an initial member joins the cluster. */
     void start(NodeId id, Deployment deployment) {
         if (running.containsKey(id)) {
             return;

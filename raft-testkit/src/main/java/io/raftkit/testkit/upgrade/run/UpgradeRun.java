@@ -30,10 +30,10 @@ public final class UpgradeRun {
     private static final Duration DECLARING = Duration.ofSeconds(1);
 
     /**
-     * The end of a run that has done no harm.
+     * The outcome of a run in which no data was harmed.
      *
-     * @param refusal null if the scenario was completed. Otherwise the old version has run again with all data, unless
-     *     there is only a sample of it
+     * @param refusal why the new version refused the upgrade; null if the scenario was completed. After a refusal, the
+     *     old version has run again with all data, unless only a sample of it exists
      */
     public record Ending(Journal journal, @Nullable AssertionError refusal) {
         public void requireAccepted() {
@@ -144,7 +144,10 @@ public final class UpgradeRun {
         }
     }
 
-    /** The absent member keeps the recorded version active at first. */
+    /**
+     * Starts the new version on the data of a sample. At first only two of the three members start, so the recorded
+     * version stays active.
+     */
     private void resume(Sample sample) {
         sample.fill(servers, journal, conditions.hasSnapshots());
         journal.answers().forEach(answer -> oldQueries.add(answer.query()));
@@ -159,7 +162,8 @@ public final class UpgradeRun {
     private void begin(boolean takesSnapshot) {
         FOUNDERS.forEach(id -> start(id, before));
         servers.settle();
-        servers.pass(DECLARING); // the first declarations and their snapshot precede all commands
+        // Let the nodes declare their version, and take the resulting snapshot, before the first command.
+        servers.pass(DECLARING);
         requireServed(before);
         if (takesSnapshot) {
             snapshot();
@@ -211,13 +215,13 @@ public final class UpgradeRun {
         FOUNDERS.forEach(this::stop);
         FOUNDERS.forEach(id -> start(id, after));
         if (!conditions.hasFaults()) {
-            compare(); // with the answers before the restart
+            compare(); // the answers must equal those before the restart
         }
         flow(conditions.hasFaults() ? 4 * conditions.commands() : conditions.commands());
         compare();
     }
 
-    /** After a refusal, the old version must still run. */
+    /** Rolls all nodes back after the new version has refused the upgrade, and requires that the old version works. */
     private void retreat() {
         servers.deployed().forEach((id, deployment) -> {
             servers.network().connect(id);
@@ -230,7 +234,11 @@ public final class UpgradeRun {
         requireOldVersionServed();
     }
 
-    /** A member counts as upgraded until it has declared again. It repeats a lost declaration after the timeout. */
+    /**
+     * Requires that the cluster applies the old version's commands after a rollback. Waits first, because a member
+     * counts as upgraded until it has declared its old version to the cluster. If a fault loses that declaration, the
+     * member repeats it after the request timeout.
+     */
     private void requireOldVersionServed() {
         servers.pass(
                 conditions.hasFaults() ? RaftConfig.DEFAULTS.requestTimeout().plus(DECLARING) : DECLARING);
@@ -258,7 +266,7 @@ public final class UpgradeRun {
         steps.add("take snapshots");
         for (Server server : servers.running()) {
             servers.failureOf("a snapshot at " + server, server.node().snapshot())
-                    // A version that drops a field of the state takes none until it is active.
+                    // A version that drops a field of the state takes no snapshots until it is active.
                     .filter(cause -> isUpgraded || !cause.toString().contains("Snapshots and backups resume"))
                     .ifPresent(cause -> server.deployment().fail(server + " cannot take a snapshot", cause));
         }

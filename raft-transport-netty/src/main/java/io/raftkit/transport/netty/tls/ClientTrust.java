@@ -46,7 +46,7 @@ final class ClientTrust extends X509ExtendedTrustManager {
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-        throw new CertificateException("this trust is only for clients");
+        throw new CertificateException("this trust manager checks only clients, not servers");
     }
 
     @Override

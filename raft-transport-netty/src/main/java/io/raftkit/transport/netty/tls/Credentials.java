@@ -80,7 +80,7 @@ public record Credentials(
         return first(X509TrustManager.class, trust.getTrustManagers());
     }
 
-    /** The manager of a factory that TLS uses. */
+    /** Returns the first of a factory's managers that has this type, which is the one that TLS uses. */
     static <T> T first(Class<T> type, Object[] managers) throws GeneralSecurityException {
         return Stream.of(managers)
                 .filter(type::isInstance)
@@ -101,7 +101,8 @@ public record Credentials(
             if (asClient) {
                 manager.checkClientTrusted(presented, key.getAlgorithm());
             } else {
-                manager.checkServerTrusted(presented, "UNKNOWN"); // as the JDK calls the key exchange of TLS 1.3
+                // "UNKNOWN" is the JDK's name for the key exchange of TLS 1.3.
+                manager.checkServerTrusted(presented, "UNKNOWN");
             }
             return Optional.empty();
         } catch (GeneralSecurityException e) {
@@ -125,7 +126,8 @@ public record Credentials(
                     + ": it needs the node id as a DNS name in its subjectAltName");
         }
         if (now.isBefore(validFrom()) || now.isAfter(validUntil())) {
-            throw new CertificateException("the certificate is valid from " + validFrom() + " to " + validUntil());
+            throw new CertificateException(
+                    "expired or not yet valid: the certificate is valid from " + validFrom() + " to " + validUntil());
         }
     }
 

@@ -52,14 +52,14 @@ public final class HttpsTrust extends X509ExtendedTrustManager {
         return host.replaceAll("[\\[\\]]|\\.$", "").toLowerCase(Locale.ROOT) + " " + port;
     }
 
-    /** For an HTTP client of the JDK. */
+    /** Creates a TLS context with this trust manager, for the JDK's HTTP client. */
     public SSLContext context() {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(null, new TrustManager[] {this}, null);
             return context;
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has TLS", e);
+            throw new IllegalStateException("cannot create a TLS context for HTTPS requests", e);
         }
     }
 
@@ -79,7 +79,7 @@ public final class HttpsTrust extends X509ExtendedTrustManager {
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-        throw new CertificateException("the server's address is unknown");
+        throw new CertificateException("cannot check the server's certificate, because its address is unknown");
     }
 
     /** Verifies the certificate of the node expected at this address. Returns false if no node is expected. */
@@ -101,12 +101,12 @@ public final class HttpsTrust extends X509ExtendedTrustManager {
         if (authorities.get() instanceof X509ExtendedTrustManager extended) {
             return extended;
         }
-        throw new CertificateException("the trust manager cannot check the name of a machine");
+        throw new CertificateException("cannot check the host name: the trust manager is no X509ExtendedTrustManager");
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-        throw new CertificateException("this trust is only for servers");
+        throw new CertificateException("this trust manager checks only servers, not clients");
     }
 
     @Override

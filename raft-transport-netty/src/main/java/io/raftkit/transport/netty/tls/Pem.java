@@ -33,7 +33,10 @@ final class Pem {
     private static final Pattern KEY =
             Pattern.compile("-----BEGIN (RSA |EC |)PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END \\1PRIVATE KEY-----");
 
-    /** The blocks of a key, which the JDK does not skip between certificates. */
+    /**
+     * Matches the PEM blocks of a private key. They are removed before certificates are parsed, because the JDK does
+     * not skip them.
+     */
     private static final Pattern OF_KEY =
             Pattern.compile("-----BEGIN ([A-Z ]*PRIVATE KEY|EC PARAMETERS)-----.*?-----END \\1-----", Pattern.DOTALL);
 
@@ -93,7 +96,8 @@ final class Pem {
             return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             // Without the cause, whose message might quote the key.
-            throw new GeneralSecurityException("the key is no " + algorithm + " key, but the certificate has one");
+            throw new GeneralSecurityException(
+                    "the key is no " + algorithm + " key, as the certificate requires: use the certificate's own key");
         }
     }
 

@@ -80,7 +80,9 @@ final class ReloadTimer {
             try {
                 workers.execute(next);
             } catch (OutOfMemoryError noThread) {
-                next.run(); // delays other reloads, but the certificate must not expire
+                // No thread can be started, so reload on the timer's thread. That delays other reloads, but is better
+                // than letting the certificate expire.
+                next.run();
             }
         }
 

@@ -29,7 +29,10 @@ public final class ReloadingCertificates implements RiskSource {
     private static final String EXPIRING = "the certificate should be renewed";
     private static final String READABLE = "every user of this host can read the private key";
 
-    /** Warns when this fraction of a certificate's validity is left: by then it should have been renewed. */
+    /**
+     * A risk is reported when only a tenth of a certificate's validity period is left: by then it should have been
+     * renewed.
+     */
     private static final int WARN_AT_FRACTION = 10;
 
     private final CredentialSource source;

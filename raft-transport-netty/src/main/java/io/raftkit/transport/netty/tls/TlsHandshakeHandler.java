@@ -39,7 +39,7 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
-        // Fired when the TLS handshake is complete.
+        // Not passed on now: this handler fires the event when the TLS handshake is complete.
     }
 
     @Override

@@ -39,7 +39,10 @@ public final class TlsSecurity implements ConnectionSecurity, RiskSource {
         this.certificates = null;
     }
 
-    /** Asks {@code certificates} at each connection, and closes them when it is closed. */
+    /**
+     * Takes the current contexts from {@code certificates} for each connection. Closing this object also closes
+     * {@code certificates}.
+     */
     public TlsSecurity(ReloadingCertificates certificates, Duration handshakeTimeout) {
         this.contexts = certificates::contexts;
         this.handshakeTimeout = handshakeTimeout;
@@ -73,7 +76,7 @@ public final class TlsSecurity implements ConnectionSecurity, RiskSource {
         return tls;
     }
 
-    /** For HTTPS requests to other members. It follows changes of the trusted authorities. */
+    /** A trust manager for HTTPS requests to other members. It always uses the currently trusted authorities. */
     public HttpsTrust httpsTrust() {
         return new HttpsTrust(() -> contexts.get().trust());
     }

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The credentials of a port for clients that have authorities of their own.
+ * The credentials of a client port that also trusts separate certificate authorities for clients.
  *
- * @param authorities a PEM file
+ * @param authorities a PEM file with the certificates of those authorities
  */
 public record WithClientAuthorities(CredentialSource own, Path authorities) implements CredentialSource {
     @Override

@@ -89,7 +89,8 @@ public final class FrameWriter {
 
     private void writeInParts(EncodedMessage message) {
         int parts = message.parts();
-        // The head shares a buffer with the part after it: it is too small for one of its own.
+        // The length and the first part are too small for a buffer of their own, so they share one with the second
+        // part.
         ensureRoom(LENGTH_BYTES + message.partBytes(0) + (parts > 1 ? message.partBytes(1) : 0));
         target.putInt(message.sizeBytes());
         remainingBytes -= LENGTH_BYTES;

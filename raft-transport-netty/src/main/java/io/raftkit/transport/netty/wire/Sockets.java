@@ -25,7 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One of Netty's socket implementations, with its event loops. Only io_uring may use classes that Netty 4.1 lacks.
+ * One of Netty's socket implementations, with its event loops. The code must also run with Netty 4.1, so only the part
+ * for io_uring may use classes that are new in 4.2.
  *
  * @param name how log messages name this implementation
  * @param group the event loops; the thread of each starts with its first task
@@ -42,7 +43,10 @@ public record Sockets(
     /** More loops would not help: this many already read requests faster than a node can replicate them. */
     private static final int MAX_CLIENT_LOOPS = 8;
 
-    /** The number of loops for the connections of clients. The other half of the cores does the requested work. */
+    /**
+     * The number of event loops for client connections: half of the cores, but 1 to 8. The other cores are left for
+     * executing the requests.
+     */
     public static int clientLoops() {
         return Math.max(1, Math.min(MAX_CLIENT_LOOPS, Runtime.getRuntime().availableProcessors() / 2));
     }
