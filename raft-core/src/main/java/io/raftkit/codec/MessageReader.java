@@ -49,9 +49,8 @@ public final class MessageReader {
     public void take(ByteBuffer piece) throws MalformedMessageException {
         int count = piece.remaining();
         if (takenBytes == FINISHED || count > frameBytes - takenBytes) {
-            throw new IllegalArgumentException(
-                    count + " more bytes do not fit into a frame of " + frameBytes + " bytes, of which " + takenBytes
-                            + " were already read");
+            throw new IllegalArgumentException(count + " more bytes do not fit into a frame of " + frameBytes
+                    + " bytes, of which " + takenBytes + " were already read");
         }
         try {
             if (takenBytes == 0) {

@@ -96,9 +96,8 @@ final class GroupBackups {
         ClusterId sender = backup.snapshot().metadata().configuration().clusterId();
         if (!group.cluster().equals(ClusterId.NONE) && !sender.equals(group.cluster())) {
             backup.close();
-            throw new IOException(
-                    "the backup came from cluster " + sender + " instead of " + group.cluster()
-                            + ", and was not saved: see 'raftkit status'");
+            throw new IOException("the backup came from cluster " + sender + " instead of " + group.cluster()
+                    + ", and was not saved: see 'raftkit status'");
         }
         return backup;
     }

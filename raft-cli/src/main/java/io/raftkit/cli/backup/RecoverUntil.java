@@ -66,9 +66,8 @@ final class RecoverUntil {
     void run(Source source, boolean isConfirmed, Consumer<String> out, ObjectNode json) throws IOException {
         Path target = into;
         if (isConfirmed && target == null) {
-            throw new BadInputException(
-                    "--until leaves " + source.data() + " unchanged, and writes the recovered data elsewhere: name a"
-                            + " new directory with --into");
+            throw new BadInputException("--until leaves " + source.data()
+                    + " unchanged, and writes the recovered data elsewhere: name a" + " new directory with --into");
         }
         List<String> lines = new ArrayList<>();
         Consumer<String> recorded = out.andThen(lines::add);

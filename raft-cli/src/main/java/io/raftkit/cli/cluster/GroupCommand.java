@@ -159,9 +159,8 @@ public final class GroupCommand {
         List<NodeId> known =
                 group.hosts().stream().filter(id -> !id.equals(host)).toList();
         if (known.isEmpty()) {
-            throw new IOException(
-                    "only " + host + " has a replica of group " + group.name()
-                            + ": there is no other member through which it could join");
+            throw new IOException("only " + host + " has a replica of group " + group.name()
+                    + ": there is no other member through which it could join");
         }
         return known;
     }

@@ -250,9 +250,8 @@ final class Replacement {
             say(waiting);
             pollsInDoubt = runs(old, servers) ? pollsInDoubt + 1 : 0;
             if (pollsInDoubt > POLLS_TO_SEE_LOSS) {
-                throw new IOException(
-                        "node " + old + " runs, but could not be re-added: it still has its data, or was"
-                                + " re-added before. See 'raftkit status'");
+                throw new IOException("node " + old + " runs, but could not be re-added: it still has its data, or was"
+                        + " re-added before. See 'raftkit status'");
             }
             pause(waiting);
         }

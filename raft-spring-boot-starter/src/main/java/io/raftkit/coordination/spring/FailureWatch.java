@@ -85,7 +85,7 @@ final class FailureWatch implements DestructionAwareBeanPostProcessor, Applicati
                 return link.client().map(FailureWatch::endOf).orElse(null);
             }
             return bean instanceof Coordination coordination ? coordination.server()::failure : null;
-        // There is nothing to watch: the bean is a Coordination without a server, or a mock.
+            // There is nothing to watch: the bean is a Coordination without a server, or a mock.
         } catch (RuntimeException e) {
             LOG.debug("liveness does not depend on a {}", bean.getClass().getName(), e);
             return null;
@@ -101,9 +101,8 @@ final class FailureWatch implements DestructionAwareBeanPostProcessor, Applicati
         SessionLink link = client.sessions();
         link.onClose(() -> {
             if (link.isOwnThread()) {
-                end.set(Optional.of(new NodeStoppedException(
-                        "the cluster of this client no longer exists:"
-                                + " its servers were recovered, restored or emptied")));
+                end.set(Optional.of(new NodeStoppedException("the cluster of this client no longer exists:"
+                        + " its servers were recovered, restored or emptied")));
             }
         });
         return () -> Objects.requireNonNull(end.get());
