@@ -22,16 +22,16 @@ import java.nio.file.Path;
  *
  * <p>Each adapter gets a directory of its own, which is empty at first, and is deleted after the measurement. A
  * benchmark that restarts a node passes the same directory again, and expects the same content. An adapter that keeps
- * its data elsewhere should therefore derive the place from the directory. The benchmark closes the adapters, including
- * a state machine that is {@link AutoCloseable}.
+ * its data elsewhere should therefore derive that location from the directory. The benchmark closes the adapters,
+ * including a state machine that is {@link AutoCloseable}.
  */
 public interface AdapterFactory {
-    /** Opens the log of a node. The benchmark recovers it. */
+    /** Opens the log of a node. The benchmark calls {@link LogStore#recover} on it. */
     default LogStore log(NodeId node, Path directory) throws Exception {
         throw new UnsupportedOperationException(getClass().getName() + " has no log store");
     }
 
-    /** Opens the snapshots of a node. The benchmark claims them. */
+    /** Opens the snapshot store of a node. The benchmark calls {@link SnapshotStore#claim} on it. */
     default SnapshotStore snapshots(NodeId node, Path directory) throws Exception {
         throw new UnsupportedOperationException(getClass().getName() + " has no snapshot store");
     }

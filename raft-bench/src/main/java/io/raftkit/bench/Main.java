@@ -29,7 +29,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
-/** Main class of the jar. JMH gets all command lines that do not begin with a subcommand. */
+/** Main class of the jar. JMH gets a command line unless it is empty, or begins with a subcommand or {@code --help}. */
 @Command(
         name = "java -jar raft-bench.jar",
         subcommands = {

@@ -58,7 +58,7 @@ public record Adapters(AdapterFactory log, AdapterFactory snapshots, AdapterFact
         return named("memory", "memory", "memory", "counter");
     }
 
-    /** The same with state machines that {@code machines} opens in their directories. */
+    /** A copy with state machines that {@code machines} opens in their directories. */
     public Adapters withState(Function<Path, StateMachine> machines) {
         return new Adapters(log, snapshots, transport, new AdapterFactory() {
             @Override
@@ -79,7 +79,7 @@ public record Adapters(AdapterFactory log, AdapterFactory snapshots, AdapterFact
                     .snapshots(kept(opened, snapshots.snapshots(id, below(directory, AdapterKind.SNAPSHOTS))))
                     .transport(kept(opened, transport.transport(id, below(directory, AdapterKind.TRANSPORT))));
             RaftNode node = builder.build();
-            opened = List.of(node, machine); // the node owns the others
+            opened = List.of(node, machine); // the node now closes the log, the snapshot store and the transport
             return new Started(node.start(), machine);
         } catch (Exception e) {
             try {

@@ -14,8 +14,8 @@ public interface Client {
     void send(long number, Completion completion);
 
     /**
-     * Called by the generator while no request is complete. A client without threads of its own waits for a response
-     * here, and returns true.
+     * Called by the generator when it waits for a request to complete. A client without threads of its own waits for a
+     * response here, and returns true.
      */
     default boolean receive() {
         return false;

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import org.mapdb.HTreeMap;
 import org.mapdb.Serializer;
 
-/** The commands and queries of {@link KeyValueStateMachine}, with the map on disk. */
+/** A state machine for the commands and queries of {@link KeyValueStateMachine}, with the map on disk. */
 public final class DiskStateMachine extends MapDbStateMachine {
     private HTreeMap<Long, byte[]> values;
 

@@ -8,8 +8,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine of every library: a hash map from 8-byte keys to values. It copies each value, because some
- * libraries pass a view of a buffer that they reuse.
+ * The default state of the Raft libraries that are compared: a hash map from 8-byte keys to values. It copies each
+ * value, because some libraries pass a view of a buffer that they reuse.
  */
 public final class KeyValueMap {
     private static final VarHandle KEY = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);

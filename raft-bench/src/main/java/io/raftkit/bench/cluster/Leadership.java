@@ -38,9 +38,10 @@ public final class Leadership {
     }
 
     /**
-     * Returns the leader after the one whose request failed. Waits until there is one.
+     * Returns the leader for repeating a request that the leader {@code failed} did not complete. If that is still the
+     * current one, runs {@link #election}, which may return the same node.
      *
-     * @throws IllegalStateException if the cluster has none, or requests keep failing
+     * @throws IllegalStateException if the cluster has none, or has already changed it {@link #MAX_CHANGES} times
      */
     synchronized Leader after(@Nullable Leader failed, @Nullable Throwable failure) {
         if (current.equals(failed)) {

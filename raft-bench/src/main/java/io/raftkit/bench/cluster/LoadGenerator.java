@@ -49,7 +49,7 @@ public abstract sealed class LoadGenerator {
     }
 
     /**
-     * Latencies of the requests in the window, in nanoseconds.
+     * Latencies of the requests in the measurement window, in nanoseconds.
      *
      * @param fromIntended from the time when a request should have been sent
      * @param fromSubmission from the time when it was sent
@@ -64,7 +64,7 @@ public abstract sealed class LoadGenerator {
             fromSubmission.add(other.fromSubmission);
         }
 
-        /** Number of requests in the window. */
+        /** Number of requests in the measurement window. */
         public long count() {
             return fromIntended.getTotalCount();
         }
@@ -79,7 +79,10 @@ public abstract sealed class LoadGenerator {
         return run(time, () -> false);
     }
 
-    /** The same, but ends the window as soon as {@code isDone}, which is asked before each further request. */
+    /**
+     * Like {@link #run(Window)}, but ends the window as soon as {@code isDone} returns true. It is asked before each
+     * further request.
+     */
     public final Latencies run(Window time, BooleanSupplier isDone) {
         window = time;
         latencies = new Latencies();
@@ -89,7 +92,7 @@ public abstract sealed class LoadGenerator {
 
     abstract void sendAll(BooleanSupplier isDone);
 
-    /** Whether a request at this time is beyond the window. */
+    /** Whether the measurement window has ended at {@code nanos}. If {@code isDone}, first ends it at that time. */
     final boolean isOver(long nanos, BooleanSupplier isDone) {
         if (nanos < window.end() && isDone.getAsBoolean()) {
             window = new Window(window.start(), window.begin(), nanos);
@@ -97,12 +100,12 @@ public abstract sealed class LoadGenerator {
         return nanos >= window.end();
     }
 
-    /** When the last window ended. */
+    /** The end of the latest measurement window, a time of {@link System#nanoTime}. */
     public final long end() {
         return window.end();
     }
 
-    /** Number of requests in all runs so far, within the windows or not. A repeated request counts once. */
+    /** Number of requests in all runs so far, within the measurement windows or not. A repeated request counts once. */
     public final long completed() {
         return sent - repeated;
     }
@@ -119,7 +122,7 @@ public abstract sealed class LoadGenerator {
         send(request, request.intendedNanos(), System.nanoTime());
     }
 
-    /** Records a completed request if {@code time}, its start or its end, is in the window. */
+    /** Records a completed request if {@code time}, its intended start or its end, is in the measurement window. */
     final void recordLatency(Request request, long time) {
         if (window.contains(time)) {
             latencies.fromIntended.recordValue(request.latency());

@@ -86,7 +86,7 @@ public final class LocalCluster implements AutoCloseable {
         return start(size, directory, adapters, (id, node) -> node.config(CONFIG));
     }
 
-    /** The same with other settings, which are applied at each start of a node. */
+    /** Starts nodes, each in a directory with its name. {@code settings} configures a node at each of its starts. */
     public static LocalCluster start(
             int size, Path directory, Adapters adapters, BiConsumer<NodeId, RaftNodeBuilder> settings)
             throws Exception {
@@ -99,7 +99,10 @@ public final class LocalCluster implements AutoCloseable {
                 adapters, List.of(Endpoint.parse("n1=n1")), id -> directory, (id, node) -> node.config(config));
     }
 
-    /** Endpoints on the loopback address, whose names count from {@code first}. */
+    /**
+     * Endpoints on the loopback address, with free ports. The numbers in their ids, such as {@code n4}, count from
+     * {@code first}.
+     */
     public static List<Endpoint> freeEndpoints(int first, int count) throws IOException {
         String host = InetAddress.getLoopbackAddress().getHostAddress();
         List<Endpoint> free = new ArrayList<>();
@@ -125,7 +128,7 @@ public final class LocalCluster implements AutoCloseable {
         return running.values().stream().map(Adapters.Started::node).toList();
     }
 
-    /** Adds a node with empty directories. */
+    /** Starts a new node with empty directories, which asks to join the cluster. */
     public RaftNode join() throws Exception {
         return launch(freeEndpoints(endpoints.size() + 1, 1).get(0));
     }

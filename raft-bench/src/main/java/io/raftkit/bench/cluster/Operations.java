@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 
-/** Clients for one kind of operation. Closing it closes their sessions and connections. */
+/** Clients for one kind of operation. Closing this object closes their sessions and connections. */
 public final class Operations implements AutoCloseable {
     private final String kind;
     private final AdapterFactory state;
@@ -37,7 +37,7 @@ public final class Operations implements AutoCloseable {
                 .toList();
     }
 
-    /** The write with this number. */
+    /** The command for the request with this number. The requests cycle through the keys. */
     public Bytes command(long number) {
         return commands.get((int) (number % commands.size()));
     }

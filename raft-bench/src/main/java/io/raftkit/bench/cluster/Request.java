@@ -49,7 +49,7 @@ final class Request implements Completion {
         return ended - submitted;
     }
 
-    /** The leader that got it. */
+    /** The leader to which this request was last sent. */
     Leadership.@Nullable Leader leader() {
         return leader;
     }

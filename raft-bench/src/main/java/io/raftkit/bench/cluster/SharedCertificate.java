@@ -47,7 +47,7 @@ public final class SharedCertificate {
         }
     }
 
-    /** A trust store needs a certificate entry of its own: Java does not trust the certificate of a key entry. */
+    /** Creates a trust store with the certificate of the key entry in {@code own}. */
     private static KeyStore trusting(KeyStore own) throws GeneralSecurityException, IOException {
         KeyStore trusted = KeyStore.getInstance("PKCS12");
         trusted.load(null, null);

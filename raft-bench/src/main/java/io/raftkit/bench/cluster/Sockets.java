@@ -14,7 +14,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 
-/** Plain Netty, on epoll if that is available. */
+/** Netty's event loops and channel classes: those of epoll if it is available, otherwise those of NIO. */
 public final class Sockets {
     private Sockets() {}
 

@@ -42,8 +42,8 @@ final class BenchmarkRun {
     }
 
     /**
-     * Measures each library at each point in each round. All libraries run at a point before the next point, and each
-     * round starts with another library.
+     * Measures each library at each point (a {@link Scenario} without its library) in each round. All libraries run at
+     * a point before the next point, and each round starts with another library.
      *
      * @param jvms lists of points that share a JVM, and differ only in their load
      * @param sideBySide whether the libraries alternate window by window, and not JVM by JVM
@@ -72,7 +72,7 @@ final class BenchmarkRun {
         }
     }
 
-    /** The libraries that have the requests of this scenario. */
+    /** The libraries that support this scenario's workload and its number of remote clients. */
     List<RaftLibrary> librariesThatSupport(Scenario scenario) {
         requireSupportedSetup(scenario);
         return libraries.stream().filter(library -> supports(library, scenario)).toList();

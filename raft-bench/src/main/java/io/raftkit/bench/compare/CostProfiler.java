@@ -14,7 +14,10 @@ import org.openjdk.jmh.results.AggregationPolicy;
 import org.openjdk.jmh.results.IterationResult;
 import org.openjdk.jmh.results.ScalarResult;
 
-/** Adds to JMH's results the processor time of an operation, and what other processes used during the measurement. */
+/**
+ * Adds to JMH's results the processor time of an operation, and the processor time that other processes used during the
+ * measurement.
+ */
 public final class CostProfiler implements InternalProfiler {
     public static final String CPU = "cpuTime";
     public static final String OTHERS = "otherProcesses";

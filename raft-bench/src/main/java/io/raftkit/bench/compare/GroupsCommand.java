@@ -21,7 +21,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code groups}: what idle groups cost in three processes, and how soon they replace a lost one. */
+/**
+ * The command {@code groups}: what idle groups cost in three processes, and how soon all groups have a leader again
+ * after one process has failed.
+ */
 @Command(
         name = "groups",
         description = "Measures three processes with idle groups: start, processor time, heap, threads, and the time"

@@ -72,7 +72,7 @@ public final class JmhRun {
         }
     }
 
-    /** JMH keeps the exceptions of a benchmark as suppressed ones of its own. */
+    /** Lists the first exception of a benchmark with its causes. JMH keeps it as a suppressed exception. */
     private static String causes(RunnerException failure) {
         Throwable[] thrown = failure.getCause() == null
                 ? new Throwable[0]
@@ -139,7 +139,7 @@ public final class JmhRun {
         System.out.print("\n" + new JmhReport(results).text());
     }
 
-    /** One run, or one for each value of {@link #PORTS}. */
+    /** The options for each JMH run: one run, or one for each value of the former parameter {@link #PORTS}. */
     static List<Options> runs(Options line) {
         if (!line.getParameter(PORTS).hasValue()) {
             return List.of(options(line).build());

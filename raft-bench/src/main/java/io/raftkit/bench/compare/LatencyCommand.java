@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 
 /**
  * The command {@code latency}: latency at fixed request rates, counted from the time when each request should have been
- * sent. By default, the rates are parts of the throughput that a closed loop has measured just before.
+ * sent. By default, the rates are percentages of the throughput that a closed loop has measured just before.
  */
 @Command(
         name = "latency",
@@ -93,7 +93,7 @@ public final class LatencyCommand implements Callable<Integer> {
                 Stream.concat(Stream.of(capacity), parts(capacity).stream()).toList());
     }
 
-    /** Measures one round of one library. */
+    /** Measures one library's capacity (its closed-loop throughput), and then its latency at percentages of that. */
     private void measureAtPercents(BenchmarkRun run, Scenario capacity, int round)
             throws IOException, InterruptedException {
         if (load.jvmFor == LoadOptions.JvmFor.WORKLOAD) {

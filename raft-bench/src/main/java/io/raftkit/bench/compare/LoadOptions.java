@@ -84,7 +84,10 @@ final class LoadOptions {
     @Option(names = "--out", paramLabel = "DIR", description = "Directory for results.json and results.html.")
     Path out = Path.of("target/bench-results");
 
-    /** A template scenario with the configured keys, warm-up and window. Its other fields are placeholders. */
+    /**
+     * A template scenario with the configured keys, warm-up, window and {@link Setup}. Its other fields are
+     * placeholders.
+     */
     Scenario scenario() {
         if (keys < 1) {
             throw new UsageException("--keys must be at least 1, not " + keys);
@@ -113,7 +116,7 @@ final class LoadOptions {
         return new Setup(processes, tls, roundTripMillis, randomKeys, fill);
     }
 
-    /** The scenario with each number of clients. */
+    /** One copy of the scenario for each value of {@code --clients}. */
     List<Scenario> withClients(Scenario scenario) {
         return clients.all().stream()
                 .map(count -> scenario.withSetup(scenario.setup().withClients(count)))

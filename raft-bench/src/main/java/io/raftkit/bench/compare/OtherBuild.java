@@ -19,7 +19,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
- * A contender on another build of RaftKit, such as {@code raftkit-json@old/raft-bench.jar}.
+ * A contender (a library to measure) on another build of RaftKit, such as {@code raftkit-json@old/raft-bench.jar}.
  *
  * <p>Its JVMs get the benchmark's classes from this build, so that load and instruments are the same for all builds.
  * They get no other class of this build: a module that the other build lacks is an error, and never a mix of versions.
@@ -47,7 +47,9 @@ public final class OtherBuild implements RaftLibrary {
         this.version = versionIn(jars.get(0));
     }
 
-    /** The contender without its build, for a JVM that already has the class path of that build. */
+    /**
+     * Finds a library by name, ignoring any {@code @JAR} suffix. For a JVM that already has that jar on its class path.
+     */
     public static RaftLibrary libraryOf(String contender) {
         return RaftLibrary.named(contender.split(SEPARATOR, 2)[0]);
     }
@@ -66,7 +68,10 @@ public final class OtherBuild implements RaftLibrary {
         }
     }
 
-    /** The whole class path of its JVMs. The first entry is a temporary jar, which is deleted when this JVM exits. */
+    /**
+     * The whole class path of the JVMs that run the other build. The first entry is a temporary jar with the
+     * benchmark's classes, which is deleted when this JVM exits.
+     */
     @Override
     public List<String> classPath() {
         try {

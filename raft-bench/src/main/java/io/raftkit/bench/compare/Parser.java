@@ -8,7 +8,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.TypeConversionException;
 
-/** The rules of all command lines: the last value of a repeated option counts, and invalid input is one line. */
+/** The rules of all command lines: the last value of a repeated option counts, and an error takes one line. */
 public final class Parser {
     /** Names, separated by commas. Unlike a list, they are replaced when their option is repeated. */
     record Names(List<String> all) {}

@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
             "raft-bench/performance builds what it needs, and starts it."
         })
 public final class PerformanceCommand implements Callable<Integer> {
-    /** No command of a section takes nearly as long. */
+    /** The time after which the subcommand of a {@link Section} is killed. None normally takes nearly as long. */
     private static final long TIMEOUT_MINUTES = 15;
 
     @Option(

@@ -42,7 +42,7 @@ public class RaftKitLibrary implements RaftLibrary {
     enum Way {
         /** Through the node in this process. */
         NODE,
-        /** The same, with writes through a session, which applies each once. */
+        /** Through the node in this process, with a {@link Session} that applies each write once. */
         SESSION,
         /** Through a client that is connected with the leader over TCP, also with a session. */
         CLIENT
@@ -145,7 +145,7 @@ public class RaftKitLibrary implements RaftLibrary {
         return new Adapters(shipped.log(), shipped.snapshots(), netty, shipped.state());
     }
 
-    /** The command of the state machine for one in the format of {@link KeyValueMap}. */
+    /** Converts a command from the format of {@link KeyValueMap} to that of this variant's state machine. */
     Bytes encode(Bytes command) {
         return command;
     }

@@ -28,10 +28,13 @@ public class RaftKitServer implements RemoteLibrary {
     private final String commands;
     private final @Nullable Supplier<RecordStore<?>> format;
 
-    /** Created at first use, because every command lists all contenders. The clients of a process share its codec. */
+    /**
+     * Created at first use, because every run instantiates all libraries. The clients of a process share this store's
+     * codec.
+     */
     private @Nullable RecordStore<?> records;
 
-    /** Commands are bytes. */
+    /** Creates the variant whose commands are plain bytes. */
     public RaftKitServer() {
         this("raftkit-server", "bytes", null);
     }

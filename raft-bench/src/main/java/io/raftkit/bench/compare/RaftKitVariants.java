@@ -10,7 +10,7 @@ import java.nio.file.Path;
 public final class RaftKitVariants {
     private RaftKitVariants() {}
 
-    /** Applies commands on the raft loop. */
+    /** Applies commands on the event loop that runs Raft, see {@link RaftNodeBuilder#nonBlocking}. */
     public static final class NonBlocking extends RaftKitLibrary {
         /** For {@link java.util.ServiceLoader}. */
         public NonBlocking() {

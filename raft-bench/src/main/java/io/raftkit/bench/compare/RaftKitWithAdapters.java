@@ -39,7 +39,7 @@ final class RaftKitWithAdapters extends RaftKitLibrary {
                 nameOf(AdapterKind.STATE));
     }
 
-    /** The names of the contenders for all combinations of these adapters. That of the defaults is {@code raftkit}. */
+    /** One library name for each combination of these adapters. With only default adapters, it is {@code raftkit}. */
     static List<String> combinations(Map<AdapterKind, List<String>> names) {
         List<String> all = List.of("");
         for (Map.Entry<AdapterKind, List<String>> kind : new TreeMap<>(names).entrySet()) {
@@ -56,7 +56,7 @@ final class RaftKitWithAdapters extends RaftKitLibrary {
     }
 
     /**
-     * The contender with this name; empty if the name has another form.
+     * The library with this name; empty unless the name starts with {@code raftkit-} and contains {@code =}.
      *
      * @throws UsageException if an adapter cannot be used
      */
@@ -121,7 +121,10 @@ final class RaftKitWithAdapters extends RaftKitLibrary {
         return new Adapters(adapters.log(), adapters.snapshots(), transport, adapters.state());
     }
 
-    /** The shipped state machines read the format of {@link KeyValueMap}. */
+    /**
+     * Lets the state's factory encode the command, unless the state is {@code memory} or {@code mapdb}, which read the
+     * format of {@link KeyValueMap}.
+     */
     @Override
     Bytes encode(Bytes command) {
         return chosen.containsKey(AdapterKind.STATE)

@@ -25,18 +25,21 @@ public interface RaftLibrary {
     /** The name on the command line and in results. */
     String name();
 
-    /** The version and configuration that it is measured with. */
+    /** The version and configuration that this library is measured with. */
     Settings settings();
 
     /** Starts one member, which elects a leader with the others as soon as it reaches them. */
     Member start(MemberConfig config) throws Exception;
 
-    /** Whether it can be measured with so many remote clients; 0 stands for requests in the leader's process. */
+    /**
+     * Whether this library can be measured with this number of remote clients; 0 stands for requests in the leader's
+     * process.
+     */
     default boolean worksWith(int clients) {
         return clients == 0;
     }
 
-    /** Whether it implements {@link #startHost}. */
+    /** Whether this library implements {@link #startHost}. */
     default boolean hasGroups() {
         return false;
     }
@@ -46,32 +49,35 @@ public interface RaftLibrary {
         throw new UnsupportedOperationException(name() + " has no groups");
     }
 
-    /** The read levels that it supports. */
+    /** The read levels that this library supports. */
     default Set<ReadLevel> reads() {
         return Set.of();
     }
 
-    /** Options that its JVM needs in addition to those that all JVMs get. */
+    /** Options that this library's JVMs need in addition to those that all JVMs get. */
     default List<String> jvmOptions() {
         return List.of();
     }
 
-    /** Entries that come first on the class path of its JVMs, for its own version of a library that others use too. */
+    /** Entries that come first on the class path of this library's JVMs, such as another version of a dependency. */
     default List<String> classPath() {
         return List.of();
     }
 
-    /** Whether it uses {@link MemberConfig#certificate}. */
+    /** Whether this library can connect its members over TLS, with {@link MemberConfig#certificate}. */
     default boolean hasTls() {
         return false;
     }
 
-    /** Whether it works through a TCP proxy: it listens on {@link MemberConfig#port} alone, and dials the others. */
+    /**
+     * Whether this library works through a TCP proxy: a member listens only on {@link MemberConfig#port}, and connects
+     * to its peers at {@link MemberConfig#ports}.
+     */
     default boolean worksThroughProxy() {
         return true;
     }
 
-    /** The number of client threads that keep it busy: one, unless submitting a request blocks. */
+    /** The number of client threads that keep this library busy: one, unless submitting a request blocks. */
     default int submitters() {
         return 1;
     }

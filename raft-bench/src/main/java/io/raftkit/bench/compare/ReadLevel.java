@@ -8,6 +8,6 @@ public enum ReadLevel {
     /** The leader relies on its lease, and so on the members' clocks (diss. 6.4.1). */
     LEASE,
 
-    /** Not at all: the read returns what this member has applied, and is not linearizable. */
+    /** No protection: the read returns what this member has applied, and is not linearizable. */
     LOCAL
 }

@@ -22,7 +22,7 @@ import java.util.function.ToLongFunction;
 /**
  * {@link KeyValueMap} as a typed state machine whose values are text.
  *
- * @param commands their codec
+ * @param commands the codec of the commands
  * @param put creates the command for a key and a value
  * @param key reads the key of a command
  * @param value reads its value
@@ -80,7 +80,7 @@ record RecordStore<C>(
         });
     }
 
-    /** Opens a session with its first command. */
+    /** Creates a requester that sends typed commands through {@code access}. Its first command opens a session. */
     FutureRequester requester(RaftAccess access, Runnable onClose) {
         TypedClient<C, String, String> client = protocol().client(access);
         return new FutureRequester(

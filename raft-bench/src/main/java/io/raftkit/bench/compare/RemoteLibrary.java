@@ -1,6 +1,6 @@
 package io.raftkit.bench.compare;
 
-/** A contender whose servers take requests from clients over TCP, for {@code --clients}. */
+/** A library whose servers take requests from clients over TCP, for {@code --clients}. */
 public interface RemoteLibrary extends RaftLibrary {
     /**
      * The name of the contender that only echoes commands. It replicates nothing, and shows the upper limit of

@@ -28,7 +28,7 @@ public final class ReportCommand implements Callable<Integer> {
     @Option(names = "--out", description = "The page; by default the same name with .html.")
     private @Nullable Path out;
 
-    /** Accepted for older command lines. The results now describe their disk. */
+    /** Ignored, but accepted for older command lines. The results file itself describes the disk that was measured. */
     @Option(names = "--dir", hidden = true)
     @Nullable
     Path dir;

@@ -183,7 +183,10 @@ public final class RestartCommand implements Callable<Integer> {
         table.row(row);
     }
 
-    /** The rate includes the wait for the last requests, so that no stall falls between two windows. */
+    /**
+     * Measures one window, and formats its write rate and latency. The rate includes the wait for the last requests, so
+     * that no stall falls between two windows.
+     */
     private String measureWindow() {
         long before = load.completed();
         Window time = Window.startingNow(0, window.toMillis());

@@ -64,7 +64,7 @@ public final class SummaryCommand implements Callable<Integer> {
         return table + "\np99 and CPU time per request: RaftKit / best other.\n" + notes;
     }
 
-    /** Empty unless RaftKit and another library have completed requests at this point. */
+    /** Empty unless RaftKit and another library have completed requests under the conditions of {@code point}. */
     private static Optional<List<String>> row(Report.Point point, Map<String, RoundStatistics> all) {
         Map<String, RoundStatistics> libraries = new LinkedHashMap<>(all);
         libraries.keySet().removeIf(name -> name.startsWith(OWN + "-")); // variants of RaftKit

@@ -66,7 +66,7 @@ public abstract class AppendSuite extends DiskSuite {
         }
     }
 
-    /** Writes a second, and entries a second. */
+    /** Measures durable writes per second, and entries per second. */
     @Benchmark
     @BenchmarkMode(Mode.Throughput)
     @OutputTimeUnit(TimeUnit.SECONDS)

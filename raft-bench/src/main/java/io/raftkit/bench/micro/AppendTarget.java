@@ -173,7 +173,7 @@ public interface AppendTarget extends AutoCloseable {
         }
     }
 
-    /** Maps indexes to records, with one transaction for each write. */
+    /** Stores encoded entries by index in MapDB's B-tree, with one transaction for each write. */
     final class BTree implements AppendTarget {
         private final DB db;
         private final BTreeMap<Long, byte[]> map;

@@ -15,8 +15,9 @@ import org.agrona.concurrent.IdleStrategy;
 /**
  * A client session with the cluster. It closes when the member in this process is no longer the leader.
  *
- * <p>The cluster answers each applied command with its number, which a separate thread polls. {@link AeronCluster}
- * allows only one thread at a time, so a lock protects it from that thread and those that submit commands.
+ * <p>The cluster answers each applied command with its request number; a separate thread polls for the answers.
+ * {@link AeronCluster} allows only one thread at a time, so a lock protects it from that thread and those that submit
+ * commands.
  */
 final class AeronClient implements AutoCloseable {
     /** The cluster closes a session after 10 s without a message. */

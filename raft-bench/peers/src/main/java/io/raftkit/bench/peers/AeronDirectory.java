@@ -10,7 +10,7 @@ import org.agrona.IoUtil;
  * recommends. On the disk with the log, the kernel would repeatedly write them back.
  */
 final class AeronDirectory {
-    /** Parent of all directories. */
+    /** Parent of the directories of all media drivers. */
     static final Path PARENT =
             Path.of(CommonContext.getAeronDirectoryName()).resolve("..").normalize();
 

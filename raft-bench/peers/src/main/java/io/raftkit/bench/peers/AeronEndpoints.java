@@ -14,7 +14,7 @@ record AeronEndpoints(MemberConfig config) {
     /** Any free port. Aeron sends the chosen one to the other side. */
     static final String ANY = "aeron:udp?endpoint=127.0.0.1:0";
 
-    /** Last byte of the address of each endpoint, in the order of Aeron's description of a member. */
+    /** Last byte of the IP address of the ingress endpoint. Consensus, log, catchup and archive have 2 to 5. */
     private static final int INGRESS = 1;
 
     private static final int ARCHIVE = 5;

@@ -5,7 +5,7 @@ import io.raftkit.bench.compare.MemberConfig;
 import io.raftkit.bench.compare.RaftLibrary;
 import java.util.List;
 
-/** Aeron Cluster, with UDP and the log as a recording of its archive. It has no reads other than commands. */
+/** Aeron Cluster, with UDP and the log as a recording of its archive. It supports only writes. */
 public final class AeronLibrary implements RaftLibrary {
     @Override
     public String name() {

@@ -18,7 +18,7 @@ final class AeronMember implements Member {
         this.node = new AeronNode(endpoints, machine);
     }
 
-    /** Opens a client if this member leads, and returns whether there is one. */
+    /** Returns whether this member leads and has an open client. A leader without one first tries to open it. */
     @Override
     public synchronized boolean isLeader() {
         if (!machine.isLeader()) {

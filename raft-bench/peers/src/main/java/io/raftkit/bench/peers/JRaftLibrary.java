@@ -38,8 +38,8 @@ public class JRaftLibrary implements RaftLibrary {
     private static final int GROUP_RPC_THREADS = 6;
 
     /**
-     * The election and RPC timeout for groups. With the default of 1 s, the messages of 100 busy groups on two cores
-     * time out.
+     * The election and RPC timeout if a host has several groups. With the default of 1 s, the messages of 100 busy
+     * groups on two cores time out.
      */
     private static final int GROUP_TIMEOUT_MILLIS = 10_000;
 
@@ -160,8 +160,9 @@ public class JRaftLibrary implements RaftLibrary {
     }
 
     /**
-     * Shares the port, the timers and the pool for requests among the groups. Each group has its own
-     * RocksDB, disruptors and pool for responses. They are smaller, so that hundreds of groups fit into a JVM.
+     * Shares the port, the timers and the pool for requests among the groups. Each group has its own RocksDB,
+     * disruptors and pool for responses. With several groups, these are smaller than by default, so that hundreds of
+     * groups fit into a JVM.
      */
     @Override
     public Host startHost(MemberConfig config, int count) {

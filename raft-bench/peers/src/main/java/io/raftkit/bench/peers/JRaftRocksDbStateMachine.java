@@ -13,7 +13,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
-/** Writes the pairs to RocksDB, in batches and without its write-ahead log: the Raft log has the commands. */
+/** Writes keys and values to RocksDB, in batches and without its write-ahead log: the Raft log has the commands. */
 final class JRaftRocksDbStateMachine extends StateMachineAdapter {
     private final RocksDB database;
     private final WriteOptions options;

@@ -19,8 +19,8 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Encodes and decodes MicroRaft's messages and entries: type, sender and term, then the fields of the type. It lacks
- * those for snapshots and membership changes, which the benchmarks do not use.
+ * Encodes and decodes MicroRaft's messages and entries. A message has its type, sender and term, then the fields of
+ * that type. The codec lacks the messages for snapshots and membership changes, which the benchmarks do not use.
  */
 final class MicroRaftCodec {
     private static final int APPEND_REQUEST = 1;

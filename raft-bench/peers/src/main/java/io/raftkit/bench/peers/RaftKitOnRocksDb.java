@@ -27,7 +27,10 @@ public final class RaftKitOnRocksDb extends RaftKitLibrary {
             super(RocksDbState.open(directory));
         }
 
-        /** Keeps this class from being loaded in the JVMs of SOFAJRaft, which have another version of RocksDB. */
+        /**
+         * Opens the state. Unlike a constructor call, this factory keeps the class from being loaded in the JVMs of
+         * SOFAJRaft, which have another version of RocksDB.
+         */
         static StateMachine open(Path directory) {
             return new Pairs(directory);
         }

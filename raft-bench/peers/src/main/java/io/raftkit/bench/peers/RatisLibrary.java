@@ -28,7 +28,7 @@ public class RatisLibrary implements RaftLibrary {
     private static final int LIMIT = 65_536;
     private static final int SUBMITTERS = 32;
 
-    /** The same with requests through Ratis' asynchronous client, which keeps their order like a session. */
+    /** Apache Ratis with requests through Ratis' asynchronous client, which keeps their order like a session. */
     public static final class WithClient extends RatisLibrary {
         @Override
         public String name() {

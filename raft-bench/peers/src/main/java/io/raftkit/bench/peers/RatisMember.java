@@ -18,7 +18,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 
-/** A server of Ratis. Requests go through a client if there is one, and otherwise directly to it. */
+/** A server of Ratis. Requests go through a client if there is one, and otherwise directly to the server. */
 final class RatisMember implements Member {
     private final RaftServer server;
     private final RaftGroupId group;

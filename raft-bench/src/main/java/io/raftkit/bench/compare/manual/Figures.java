@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * Figures from the measurements of a {@link Section}: medians over its windows. A figure that was not measured is NaN,
  * or an empty text.
  *
- * @param reports one for each turn
+ * @param reports one for each {@link Section.Turn}, that is, for each library in each round
  */
 record Figures(List<Report> reports, List<Measurement> measurements) {
     private static final double MICROS_PER_MILLI = 1000;
@@ -60,7 +60,7 @@ record Figures(List<Report> reports, List<Measurement> measurements) {
         return where(scenario -> !scenario.contender().startsWith("raftkit"));
     }
 
-    /** The libraries, in the order of their first turns. */
+    /** The libraries, in the order in which they were first measured. */
     List<String> contenders() {
         return measurements.stream()
                 .map(each -> each.scenario().contender())
@@ -97,12 +97,12 @@ record Figures(List<Report> reports, List<Measurement> measurements) {
         return median(Measurement::perSecond);
     }
 
-    /** The throughput with its range. */
+    /** The median throughput as text, with its minimum and maximum over the measurement windows. */
     String rate() {
         return range("%,.0f", Measurement::perSecond);
     }
 
-    /** A percentile in milliseconds with its range. */
+    /** A latency percentile in milliseconds: its median, minimum and maximum over the measurement windows. */
     String millis(ToDoubleFunction<Measurement.Latency> percentile) {
         return range("%,.2f", each -> percentile.applyAsDouble(each.latency()) / MICROS_PER_MILLI);
     }
@@ -112,7 +112,8 @@ record Figures(List<Report> reports, List<Measurement> measurements) {
     }
 
     /**
-     * The processor time per request of one role, such as the leader. Windows in which the leader changed are left out.
+     * The median processor microseconds per request of one role, such as the leader. Windows in which the leader
+     * changed are left out.
      */
     String cpu(ToDoubleFunction<CpuByRole> role) {
         double micros = median(each -> each.cpuByRole() == null ? Double.NaN : role.applyAsDouble(each.cpuByRole()));
@@ -149,7 +150,7 @@ record Figures(List<Report> reports, List<Measurement> measurements) {
         return values.length == 0 ? Optional.empty() : Optional.of(Spread.of(values));
     }
 
-    /** A number for a table, or nothing if it was not measured. */
+    /** A number for a table, or an empty text if it is NaN because it was not measured. */
     static String text(String format, double value) {
         return Double.isNaN(value) ? "" : ReportTables.format(format, value);
     }

@@ -47,7 +47,7 @@ public final class PerformancePage {
     private final boolean knowsMachine;
 
     /**
-     * Reads the results of the sections that are complete.
+     * Reads the results of each {@link Section} that has been measured completely.
      *
      * @throws UsageException if they are from different machines
      */
@@ -176,8 +176,9 @@ public final class PerformancePage {
     }
 
     /**
-     * Replaces the chapters of a checkout's page whose sections all have results, and names the machine in each.
-     * Chapters that the README summarizes stay, so that the two agree. All stay if no section has recorded the machine.
+     * Updates {@code PERFORMANCE.md} in a checkout. Replaces each chapter for which every {@link Section} that it shows
+     * has results, and names the machine in it. Chapters that the README summarizes stay, so that the two agree. All
+     * stay if no section has recorded the machine.
      *
      * @return the headings of the replaced chapters
      */

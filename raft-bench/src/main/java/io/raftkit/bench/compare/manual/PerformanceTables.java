@@ -18,9 +18,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The tables of {@code docs/reference/PERFORMANCE.md} and the README, from the results of the sections. */
+/** The tables of {@code docs/reference/PERFORMANCE.md} and the README, from the results of each {@link Section}. */
 final class PerformanceTables {
-    /** The sections from which the README takes figures. */
+    /** The name of each {@link Section} from which the README takes figures. */
     static final Set<String> IN_README = Set.of("clients", "client", "rivals", "etcd", "writes", "reads", "failover");
 
     private static final String OWN = "raftkit";
@@ -35,7 +35,7 @@ final class PerformanceTables {
     private final Map<String, Figures> figures;
     private final Map<String, List<String>> outputs;
 
-    /** Takes, by name of the section, its figures and what it has printed. */
+    /** Takes the figures and the printed lines of each {@link Section}, both by its name. */
     PerformanceTables(Map<String, Figures> figures, Map<String, List<String>> outputs) {
         this.figures = figures;
         this.outputs = outputs;
@@ -78,7 +78,7 @@ final class PerformanceTables {
         return tables;
     }
 
-    /** The rates of the libraries as SVG. */
+    /** An SVG chart of each library's writes a second, by the number of concurrent requests. */
     String chart() {
         LineChart chart = new LineChart("writes a second");
         for (String name : of("writes").contenders()) {
@@ -90,7 +90,7 @@ final class PerformanceTables {
         return chart.svgFile();
     }
 
-    /** The settings of the other libraries, as a list. */
+    /** A Markdown list of the settings in which the libraries other than RaftKit differ from their defaults. */
     String tuning() {
         Figures peers = of("writes").peers();
         return peers.contenders().stream().map(name -> "- " + peers.label(name)).collect(Collectors.joining("\n"));
@@ -234,7 +234,7 @@ final class PerformanceTables {
         return table;
     }
 
-    /** The number that the first group of a pattern finds in the output of a section. */
+    /** The number that the first group of a pattern finds in the output of a {@link Section}; NaN if there is none. */
     private double printedNumber(String section, String pattern) {
         return output(section)
                 .map(Pattern.compile(pattern)::matcher)

@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Rounds figures to two significant digits, because windows often differ by a tenth or more, and to one if their range
- * spans a factor of two.
+ * Rounds figures to two significant digits, because measurement windows often differ by a tenth or more, and to one if
+ * their range spans a factor of two or more.
  */
 final class Rounding {
     /** Matches a number, but not the digits within a name such as p99. */
@@ -26,7 +26,9 @@ final class Rounding {
 
     private Rounding() {}
 
-    /** Rounds the figures of a table. Its first row and column are names. */
+    /**
+     * Rounds the figures of a table. Keeps its first row and column, which are names, and the {@link #EXACT} columns.
+     */
     static TextTable of(TextTable table) {
         List<List<String>> rows = table.rows();
         TextTable rounded = new TextTable();

@@ -14,7 +14,7 @@ import java.util.List;
  * @param rounds how often each of them runs
  */
 public record Section(String name, String command, String brief, List<String> contenders, int rounds) {
-    /** The page names these options once, for all commands with contenders. */
+    /** Options of all sections in {@link #ALL} that compare libraries. {@code PERFORMANCE.md} names them only once. */
     static final String SHARED = "--jvm-for workload --windows 3";
 
     private static final String SERVED = "compare --value 16 --window 5s ";
@@ -22,7 +22,9 @@ public record Section(String name, String command, String brief, List<String> co
     private static final String READS = "compare --outstanding 1,64,1024 --window 2s --workloads ";
     private static final int MAX_ROUNDS = 2;
 
-    /** All sections of the page, the most important first. One round takes about 45 minutes on two cores. */
+    /**
+     * All sections of {@code PERFORMANCE.md}, the most important first. One round takes about 45 minutes on two cores.
+     */
     public static final List<Section> ALL = List.of(
             turns("propose", "raftkit-server", SERVED + "--processes --outstanding 64,1024 --warmup 60s"),
             turns("client", "raftkit-json", SERVED + "--clients 1 --outstanding 64,1024 --warmup 80s"),
@@ -62,7 +64,7 @@ public record Section(String name, String command, String brief, List<String> co
             once("snapshots", "snapshot-under-load 256 16", "snapshot-under-load 16 16 --brief"),
             once("transport", "transport 9 64", "transport 1 64 --brief"));
 
-    /** Sections that are not on the page, and run only when they are named. */
+    /** Sections that are not in {@code PERFORMANCE.md}, and run only when {@code --sections} names them. */
     public static final List<Section> EXTRA = List.of(
             extra(
                     "million",
@@ -114,12 +116,12 @@ public record Section(String name, String command, String brief, List<String> co
         return new Section(name, brief, brief, contenders, 1);
     }
 
-    /** The same with at most so many rounds. */
+    /** A copy of this section with at most {@code most} rounds. */
     public Section limitedTo(int most) {
         return new Section(name, command, brief, contenders, Math.min(rounds, most));
     }
 
-    /** All turns in their order. Each round starts with another library. */
+    /** Each {@link Turn} of this section, in the order in which they run. Each round starts with another library. */
     List<Turn> turns() {
         List<String> order = new ArrayList<>(hasReport() ? contenders : List.of(name));
         List<Turn> turns = new ArrayList<>();
@@ -133,8 +135,8 @@ public record Section(String name, String command, String brief, List<String> co
     }
 
     /**
-     * The command line that the page shows. If a reader adds the {@link #SHARED} options and the number of rounds, it
-     * measures the same as all turns together.
+     * The command line that {@code PERFORMANCE.md} shows. If a reader adds the {@link #SHARED} options and the number
+     * of rounds, it measures the same as running each {@link Turn}.
      */
     String commandLine() {
         return hasReport()

@@ -20,8 +20,8 @@ public final class SectionResults {
     static final String OUTPUT = "output.txt";
 
     /**
-     * The file that marks a turn as accepted, and is written last. It contains the command line, so that results of a
-     * different command are not reused.
+     * The file that marks the results of a {@link Turn} as valid, and is written last. It contains the command line, so
+     * that results of a different command are not reused.
      */
     private static final String ACCEPTED = "accepted.txt";
 
@@ -30,7 +30,7 @@ public final class SectionResults {
     /** Runs a subcommand of raft-bench. */
     public interface Runner {
         /**
-         * Runs it to its end, and leaves what it prints in {@code output}.
+         * Runs the subcommand to its end, and leaves what it prints in {@code output}.
          *
          * @return the processor time of other processes meanwhile, in percent of a core
          * @throws FailedException if it ends with an error
@@ -38,7 +38,7 @@ public final class SectionResults {
         double run(List<String> arguments, Path output) throws IOException, InterruptedException;
     }
 
-    /** A turn has no result that can be published. */
+    /** A {@link Turn} (one library in one round) has no result that can be published. */
     public static final class FailedException extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -48,7 +48,7 @@ public final class SectionResults {
     }
 
     /**
-     * When a turn is accepted.
+     * The limits for accepting the result of a {@link Turn} (one library in one round).
      *
      * @param otherLoad most processor time of other processes, in percent of a core
      * @param attempts how often a turn is started before its section is given up
@@ -77,14 +77,17 @@ public final class SectionResults {
         return true;
     }
 
-    /** Marks all turns of a section as not accepted, so that they are measured again. */
+    /** Deletes the {@link #ACCEPTED} file of each {@link Turn} of a section, so that all are measured again. */
     public void forget(Section section) throws IOException {
         for (Turn turn : section.turns()) {
             Files.deleteIfExists(of(section, turn).resolve(ACCEPTED));
         }
     }
 
-    /** Runs the turns that have no result yet, and prints its progress. Stops at a turn that uses up its attempts. */
+    /**
+     * Runs each {@link Turn} that has no accepted result yet, and prints the progress. Skips the rest of the section if
+     * a turn uses up its attempts.
+     */
     public void measure(Section section, Runner runner, Limits limits) throws IOException, InterruptedException {
         List<Turn> turns = section.turns();
         for (Turn turn : turns) {
@@ -130,8 +133,8 @@ public final class SectionResults {
     }
 
     /**
-     * The highest load of other processes at any point of the report, in percent of a core. The value of each point is
-     * the median over its windows, like the published figures.
+     * The highest load of other processes at any {@link Report.Point} of the report, in percent of a core. The value of
+     * each point is the median over its windows, like the published figures.
      */
     private static double otherLoad(Report report) {
         return report.byPoint().values().stream()
@@ -140,7 +143,7 @@ public final class SectionResults {
                 .reduce(0, Math::max);
     }
 
-    /** The reports of the turns of a section; none unless it is complete and has reports. */
+    /** The report of each {@link Turn} of a section; empty if the section is incomplete or writes no reports. */
     List<Report> reports(Section section) throws IOException {
         List<Report> reports = new ArrayList<>();
         if (section.hasReport() && isComplete(section)) {
@@ -151,7 +154,7 @@ public final class SectionResults {
         return reports;
     }
 
-    /** What the turns of a section have printed; nothing unless it is complete. */
+    /** The lines that each {@link Turn} of a section has printed; empty unless all turns have accepted results. */
     public List<String> output(Section section) throws IOException {
         List<String> lines = new ArrayList<>();
         for (Turn turn : isComplete(section) ? section.turns() : List.<Turn>of()) {

@@ -19,8 +19,9 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The JVMs of one contender. Each registers in a shared directory, with a file that is named after its process id. The
- * file contains a loopback port at which the JVM reports its allocated bytes, which the kernel cannot tell.
+ * The JVMs that run one measured library. Each registers in a shared directory, with a file that is named after its
+ * process id. The file contains a loopback port at which the JVM reports its allocated bytes, which the kernel cannot
+ * tell.
  */
 public final class ClusterJvms {
     private static final String PROPERTY = "raftkit.bench.jvms";
@@ -28,7 +29,7 @@ public final class ClusterJvms {
 
     private ClusterJvms() {}
 
-    /** The option for the JVMs that share this directory. */
+    /** The command-line option that makes a JVM register in {@code directory}, and find the others there. */
     public static String option(Path directory) {
         return "-D" + PROPERTY + "=" + directory;
     }
@@ -91,7 +92,10 @@ public final class ClusterJvms {
         return bytes;
     }
 
-    /** Includes threads that have ended, except on early updates of JDK 17, which lack that counter. */
+    /**
+     * The bytes that this JVM has allocated. Includes threads that have ended, except on early updates of JDK 17, which
+     * lack that counter.
+     */
     static long allocatedHere() {
         ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
         try {

@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Reads the counters behind {@link Counts} for the processes of one contender. The system calls of the thread that
- * creates it and of the thread that reads it are left out, because both read hundreds of files in {@code /proc}.
+ * Reads the counters behind {@link Counts} for the processes of one measured library. The system calls of the thread
+ * that creates it and of the thread that reads it are left out, because both read hundreds of files in {@code /proc}.
  */
 public final class Counters {
     private static final Path THIS_THREAD = Path.of("/proc/thread-self");

@@ -8,7 +8,7 @@ package io.raftkit.bench.compare.measurement;
  * @param clients all remote clients and the load generator
  */
 public record CpuByRole(double leader, double follower, double clients) {
-    /** The time since {@code before}, for each of so many requests. */
+    /** The processor time since {@code before}, divided by the number of {@code requests}. */
     public CpuByRole perRequest(CpuByRole before, long requests) {
         return new CpuByRole(
                 (leader - before.leader) / requests,

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param leaderChanges how often the leader changed under load; requests that failed were sent again. {@code
  *     results.json} omits it if it is 0
  * @param cpuByRole processor time per request of each process; {@code null} and omitted if the members share a process,
- *     or another one led at the end
+ *     if the leader changed, or if no request completed
  * @param counts allocation, system calls and context switches per request; {@code null} and omitted without requests
  * @param failure why the measurement failed; {@code null} if it succeeded
  */
@@ -50,7 +50,7 @@ public record Measurement(
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Counts counts,
         @Nullable String failure) {
 
-    /** A result without counts, and without the processor time of each process. */
+    /** Creates a result whose {@code counts} and {@code cpuByRole} are {@code null}. */
     public Measurement(
             Scenario scenario,
             int round,

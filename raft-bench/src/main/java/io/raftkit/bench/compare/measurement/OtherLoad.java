@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
  * @param stolen taken by the hypervisor, for either reason
  */
 public record OtherLoad(double processes, double stolen) {
-    /** Above this, results are not to be trusted. */
+    /** Above this load of other processes and guests, in percent of one core, results are not to be trusted. */
     public static final double LIMIT = 10;
 
     private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Resources that a measurement has used since its start. The difference between two of them is the cost of the time in
- * between.
+ * Resources that the measured processes have used since their start. The difference between two readings is the cost of
+ * the time in between.
  *
  * @param nanos when they were read, a time of {@link System#nanoTime}
  * @param cpuNanos processor time of all members and proxies, including compilers and garbage collectors
@@ -64,7 +64,10 @@ public record ProcessCosts(
                 ProcessorTime.stolenNanos());
     }
 
-    /** The launcher, which runs the proxies, and the members in other processes. */
+    /**
+     * The parent JVM, which runs the proxies, and the members in other processes; empty if all members are in this
+     * process and there are no proxies.
+     */
     private static List<ProcessHandle> otherProcesses(Setup setup) {
         if (!setup.processes() && setup.roundTripMillis() == 0) {
             return List.of();

@@ -17,7 +17,9 @@ public final class ProcessorTime {
 
     private static final int STEAL_COLUMN = 8;
 
-    /** Fields after the name in {@code /proc/self/stat}: user and system time, its own and that of ended children. */
+    /**
+     * Fields after the name in {@code /proc/self/stat}: user and system time of this process and its ended children.
+     */
     private static final int[] OWN_CPU_FIELDS = {11, 12, 13, 14};
 
     /** {@code /proc/stat} counts in units of 10 ms, independent of the kernel's timer frequency. */

@@ -8,7 +8,7 @@ import java.util.List;
  * clients.
  */
 public record Roles(ProcessHandle leader, List<ProcessHandle> followers) {
-    /** This process leads, and the other JVMs of its contender follow. */
+    /** The roles if this process leads: the other JVMs of its cluster, see {@link ClusterJvms}, are the followers. */
     public static Roles ofThisLeader() {
         return new Roles(ProcessHandle.current(), ClusterJvms.others());
     }

@@ -38,33 +38,33 @@ public record Scenario(
         setup = Objects.requireNonNullElse(setup, Setup.PLAIN);
     }
 
-    /** The same for another library. */
+    /** A copy of this scenario for another library. */
     public Scenario withLibrary(String name) {
         return with(name, workload, outstanding, rate, percentOfCapacity);
     }
 
-    /** The same in a closed loop with {@code count} concurrent requests. */
+    /** A copy of this scenario in a closed loop with {@code count} concurrent requests. */
     public Scenario withOutstanding(int count) {
         return with(contender, workload, count, 0, 0);
     }
 
-    /** The same at a fixed rate. */
+    /** A copy of this scenario at a fixed rate; {@code percent} becomes its {@code percentOfCapacity}. */
     public Scenario withRate(long perSecond, int percent) {
         return with(contender, workload, 0, perSecond, percent);
     }
 
-    /** Whether its rate is a part of a capacity that has yet to be measured. */
+    /** Whether the rate is a percentage of a capacity (closed-loop throughput) that has yet to be measured. */
     public boolean needsCapacity() {
         return rate == 0 && percentOfCapacity > 0;
     }
 
-    /** The same at its part of this capacity. */
+    /** A copy whose rate is {@code percentOfCapacity} percent of the closed-loop throughput {@code perSecond}. */
     public Scenario withCapacity(double perSecond) {
         return withRate(Math.max(1, Math.round(perSecond * percentOfCapacity / 100)), percentOfCapacity);
     }
 
     /**
-     * The same with another workload.
+     * A copy of this scenario with another workload.
      *
      * @throws UsageException if there is none with this name
      */
@@ -73,7 +73,7 @@ public record Scenario(
         return with(contender, name, outstanding, rate, percentOfCapacity);
     }
 
-    /** The same with another number of servers and another size of values. */
+    /** A copy of this scenario with another number of servers and another size of values. */
     public Scenario withSizes(int servers, int bytes) {
         return new Scenario(
                 contender,
@@ -89,7 +89,7 @@ public record Scenario(
                 setup);
     }
 
-    /** The same with another setup. */
+    /** A copy of this scenario with another {@link Setup}. */
     public Scenario withSetup(Setup other) {
         return new Scenario(
                 contender,

@@ -77,12 +77,12 @@ public record Setup(
         return new Setup(processes, tls, roundTripMillis, randomKeys, filled, busy, busy == 0 ? 0 : idle, clients);
     }
 
-    /** The same with so many remote clients, whose servers are always processes. */
+    /** A copy with {@code count} remote clients. If that is above 0, each server gets its own process. */
     public Setup withClients(int count) {
         return new Setup(processes || count > 0, tls, roundTripMillis, randomKeys, filled, groups, idleGroups, count);
     }
 
-    /** The groups in a few words. */
+    /** The numbers of busy and idle groups as text, such as "100 groups beside 1,000 idle". */
     public String describeGroups() {
         if (groups == 0) {
             return "lone node";

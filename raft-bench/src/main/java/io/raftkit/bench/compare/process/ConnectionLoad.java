@@ -35,7 +35,7 @@ public final class ConnectionLoad {
         GET
     }
 
-    /** More than a server sends at once. */
+    /** The size of each send and receive buffer, which is more than a server sends at once. */
     private static final int BUFFER_BYTES = 64 << 10;
 
     private static final int SILENCE_MILLIS = 10_000;
@@ -115,7 +115,7 @@ public final class ConnectionLoad {
         }
     }
 
-    /** The connections of one run. A request takes the one whose response has just arrived. */
+    /** The connections of one run. A request uses the idle connection that received its response last. */
     private final class Connections implements Client, AutoCloseable {
         private final Selector selector = Selector.open();
         private final List<Connection> all = new ArrayList<>();

@@ -23,7 +23,10 @@ import java.util.concurrent.locks.LockSupport;
 final class DelayingProxy implements AutoCloseable {
     private static final int READ_BYTES = 128 << 10;
 
-    /** In each direction of a connection. At a delay of 10 ms, this allows 1.6 GB a second. */
+    /**
+     * The most bytes that are held back in each direction of a connection. At a delay of 10 ms, this allows 1.6 GB a
+     * second.
+     */
     private static final int MAX_HELD_BYTES = 16 << 20;
 
     private final ServerSocket listening;
@@ -140,7 +143,7 @@ final class DelayingProxy implements AutoCloseable {
         try {
             socket.close();
         } catch (IOException e) {
-            // It is not used again.
+            // The failure does not matter, because the socket is not used again.
         }
     }
 

@@ -72,7 +72,7 @@ public final class EchoLibrary implements RemoteLibrary {
         }
     }
 
-    /** Sends each command after its length. */
+    /** A client that sends each command with a length prefix. */
     private static final class EchoClient extends NettyRequester {
         private int sent;
         private int received;

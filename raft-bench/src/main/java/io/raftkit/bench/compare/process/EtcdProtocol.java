@@ -53,12 +53,12 @@ final class EtcdProtocol implements ClientProtocol {
         this.onResponse = onResponse;
     }
 
-    /** The stream of the last request. */
+    /** The HTTP/2 stream id of the last request. */
     int stream() {
         return stream;
     }
 
-    /** The headers of a request (RFC 7541). Those with a number are in the static table of the standard. */
+    /** The headers of a request (RFC 7541). All but {@code te} are named by their index in HPACK's static table. */
     private static byte[] headers(String method) {
         ByteArrayOutputStream block = new ByteArrayOutputStream();
         block.write(0x83); // :method POST

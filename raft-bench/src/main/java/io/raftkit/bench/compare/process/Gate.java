@@ -10,8 +10,8 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds a measuring JVM between its windows, while others have their turn. The JVM connects to a loopback port
- * of the launcher, and continues when the launcher closes that connection. Neither side polls.
+ * Pauses a measuring JVM between its measurement windows, while the JVMs of other libraries measure. The JVM connects
+ * to a loopback port of the launcher, and continues when the launcher closes that connection. Neither side polls.
  */
 final class Gate implements AutoCloseable {
     private final ServerSocket listener;
@@ -26,7 +26,7 @@ final class Gate implements AutoCloseable {
         return listener.getLocalPort();
     }
 
-    /** In the measuring JVM: ends its turn, and waits for the next one. */
+    /** Called in the measuring JVM: waits until the launcher calls {@link #giveTurn} to let it continue. */
     static void awaitTurn(int port) {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.getInputStream().readAllBytes();
@@ -35,7 +35,7 @@ final class Gate implements AutoCloseable {
         }
     }
 
-    /** Lets the JVM run until it waits again. Returns false if the gate is closed first. */
+    /** Lets the measuring JVM run until it next calls {@link #awaitTurn}. Returns false if the gate is closed first. */
     boolean giveTurn() throws IOException, TimeoutException {
         if (waiting != null) {
             waiting.close();

@@ -69,6 +69,6 @@ final class GroupLeaders implements Member {
 
     @Override
     public void close() {
-        // The cluster stops the hosts.
+        // InProcessCluster closes the hosts, which stops their members.
     }
 }

@@ -15,7 +15,7 @@ final class GroupStarter {
 
     private GroupStarter() {}
 
-    /** Returns the members of each group, in the order of the hosts. */
+    /** Starts {@code count} groups on all hosts. Returns the members of each group, in the order of the hosts. */
     static List<List<Member>> start(List<Host> hosts, int count) throws ExecutionException, InterruptedException {
         ExecutorService threads = Executors.newFixedThreadPool(AT_A_TIME);
         try {

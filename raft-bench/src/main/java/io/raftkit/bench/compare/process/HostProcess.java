@@ -17,7 +17,7 @@ import java.util.List;
 
 /**
  * Main class of a host with idle groups. It answers each question on its standard input with one line, does nothing in
- * between, and ends with its input.
+ * between, and exits when that input ends.
  */
 public final class HostProcess {
     /** Asks which groups the host leads. The answer is a {@link BitSet} in Base64. */

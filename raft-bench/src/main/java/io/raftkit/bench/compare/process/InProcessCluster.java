@@ -40,7 +40,7 @@ public final class InProcessCluster implements MeasuredCluster {
         }
     }
 
-    /** Starts these members, or hosts in their places if the setup has groups. */
+    /** Starts a standalone member for each of {@code configs}, or a {@link Host} for each if the setup has groups. */
     public static InProcessCluster start(RaftLibrary library, List<MemberConfig> configs, Setup setup)
             throws Exception {
         if (setup.groups() == 0) {
@@ -83,7 +83,7 @@ public final class InProcessCluster implements MeasuredCluster {
         }
     }
 
-    /** Waits until a leader has committed {@code command}, and returns it. */
+    /** Waits until a leader has committed {@code command}, and returns that leader. */
     private Member awaitLeader(byte[] command) throws InterruptedException {
         long begin = System.nanoTime();
         Throwable last = null;
@@ -102,7 +102,7 @@ public final class InProcessCluster implements MeasuredCluster {
         throw new IllegalStateException("no leader has committed a command within " + TIMEOUT_SECONDS + " s", last);
     }
 
-    /** Returns the reason if the command was not committed, {@code null} if it was. */
+    /** Submits a command and waits. Returns the failure or timeout, or {@code null} if the command was committed. */
     static @Nullable Throwable commit(Requester leader, byte[] command) throws InterruptedException {
         CountDownLatch done = new CountDownLatch(1);
         AtomicReference<@Nullable Throwable> failed = new AtomicReference<>();

@@ -32,8 +32,9 @@ public record JvmLauncher(Path directory, List<String> options) {
     }
 
     /**
-     * Starts and warms up one contender after the other, and then gives each one window at a time. The order is fixed,
-     * so that all rest equally long between their windows. If one contender fails, the others continue.
+     * Starts and warms up one contender (a measured library) after the other, and then lets them alternate, one
+     * measurement window each. The order is fixed, so that all rest equally long between their windows. If one
+     * contender fails, the others continue.
      *
      * @param contenders the scenarios of each contender
      */

@@ -17,7 +17,7 @@ public interface MeasuredCluster extends AutoCloseable {
     /** Throws if a member has failed or ended. */
     void requireNoFailure();
 
-    /** The processes of the members by their present roles; empty if they share one. */
+    /** The processes of the members by their present roles; empty if all members run in one process. */
     Optional<Roles> roles(Setup setup) throws InterruptedException;
 
     @Override

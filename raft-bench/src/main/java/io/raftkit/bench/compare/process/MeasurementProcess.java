@@ -36,11 +36,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Main class of a JVM that measures one library and exits, so that no library runs with the heap, caches and compiled
- * code that another has left. With {@link Setup#processes}, each member has such a JVM, and the leader's measures.
- * With {@link Setup#clients}, this JVM has the clients, and starts one for each server.
+ * code that another has left. With {@link Setup#processes}, each member has such a JVM, and the leader's JVM measures.
+ * With {@link Setup#clients}, this JVM has the clients, and starts a JVM for each server.
  */
 public final class MeasurementProcess {
-    /** In place of the port of a {@link Gate}, for a contender that runs alone. */
+    /** In place of the port of a {@link Gate}, for a library that does not alternate with other libraries. */
     static final int NO_GATE = 0;
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -57,8 +57,8 @@ public final class MeasurementProcess {
     private MeasurementProcess() {}
 
     /**
-     * Arguments: a JSON array of {@link Scenario}, one of {@link MemberConfig}, the result file, and the port of
-     * the {@link Gate}.
+     * Arguments: a JSON array of {@link Scenario}, a JSON array of {@link MemberConfig}, the result file, and the port
+     * of the {@link Gate}.
      */
     public static void main(String[] arguments) {
         MemberProcess.exitWithParent();
@@ -110,8 +110,9 @@ public final class MeasurementProcess {
     }
 
     /**
-     * Measures scenarios that differ only in their load on one cluster. Those that {@linkplain Scenario#needsCapacity
-     * need the capacity} come last, and take the median throughput of the others for it.
+     * Measures scenarios that differ only in their load on one cluster. Those that
+     * {@linkplain Scenario#needsCapacity need the capacity} come last, and use the median throughput of the other
+     * scenarios as that capacity.
      */
     public static List<Measurement> measure(List<Scenario> scenarios, MeasuredCluster cluster) throws Exception {
         return measure(scenarios, cluster, NO_GATE);
@@ -143,7 +144,7 @@ public final class MeasurementProcess {
         }
     }
 
-    /** Several scenarios share the warm-up in equal parts. */
+    /** Warms up, and then measures each scenario. Distinct scenarios share the warm-up time in equal parts. */
     private static List<Measurement> measure(
             List<Scenario> scenarios, MeasuredCluster cluster, long warmUpMillis, int gate) throws Exception {
         Scenario scenario = scenarios.get(0);
@@ -174,7 +175,7 @@ public final class MeasurementProcess {
         return results;
     }
 
-    /** Waits for a leader, and fills its state if the scenario needs that. */
+    /** Waits for a leader, and writes each key once if the scenario is {@code filled}, has reads, or is idle. */
     public static Leadership prepare(Scenario scenario, MeasuredCluster cluster) throws Exception {
         Workload workload = Workload.of(scenario);
         List<Requester> requesters = cluster.awaitRequesters(workload.command(0));
@@ -190,7 +191,7 @@ public final class MeasurementProcess {
         return new Leadership(workload.to(requesters), () -> workload.to(cluster.awaitRequesters(workload.command(0))));
     }
 
-    /** In a closed loop, the client threads that the library needs share the requests in flight. */
+    /** Creates a load generator for each client thread. In a closed loop, the threads share the requests in flight. */
     private static List<LoadGenerator> generators(RaftLibrary library, Scenario scenario, Leadership leadership) {
         if (scenario.workload().equals(Workload.IDLE)) {
             return List.of();

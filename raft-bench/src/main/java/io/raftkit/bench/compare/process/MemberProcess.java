@@ -56,7 +56,7 @@ final class MemberProcess {
         }
     }
 
-    /** Standard input ends when the parent process ends, even if it is killed. */
+    /** Halts this JVM at the end of its standard input, which comes when the parent process exits or is killed. */
     static void exitWithParent() {
         Thread watch = new Thread(
                 () -> {

@@ -76,7 +76,7 @@ public final class MultiProcessCluster implements AutoCloseable {
         await(MemberProcess.COMMITTED);
     }
 
-    /** Waits for {@code time}, and notes if the leader changes meanwhile. */
+    /** Waits for {@code time}, and updates {@link #leader} if another member commits as leader meanwhile. */
     public void settle(Duration time) throws IOException, InterruptedException {
         long end = System.nanoTime() + time.toNanos();
         Event next = events.poll(time.toNanos(), TimeUnit.NANOSECONDS);

@@ -20,7 +20,7 @@ import java.util.function.ToIntFunction;
 abstract class NettyRequester extends ByteToMessageDecoder implements Requester {
     private static final EventLoopGroup THREADS = Sockets.threads("clients");
 
-    /** By the numbers of the requests. Used on the thread of the connection. */
+    /** The callbacks of unanswered requests, by request number. Used on the thread of the connection. */
     private final Map<Integer, Completion> pending = new HashMap<>();
 
     private final CompletableFuture<Channel> connected = new CompletableFuture<>();

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** The launcher's view of the JVMs that run {@link MeasurementProcess} for one contender. */
+/** The launcher's view of the JVMs that run {@link MeasurementProcess} for one contender (a measured library). */
 final class RunningContender implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -46,7 +46,10 @@ final class RunningContender implements AutoCloseable {
         this.network = new Network(scenarios.get(0), directory);
     }
 
-    /** Unless it takes turns, the contender measures all its windows in the first turn. */
+    /**
+     * Starts the JVMs. With {@code takesTurns}, the measuring JVM waits at the {@link Gate} before each window;
+     * otherwise it measures all windows without a pause.
+     */
     void start(JvmLauncher launcher, boolean takesTurns) throws IOException {
         RaftLibrary library = RaftLibrary.named(scenarios.get(0).contender());
         JvmLauncher own = launcher.withOption(ClusterJvms.option(Files.createDirectory(directory.resolve("jvms"))));
@@ -72,7 +75,10 @@ final class RunningContender implements AutoCloseable {
         return isRunning;
     }
 
-    /** Returns when the contender waits for its next turn, or has ended. */
+    /**
+     * Lets the measuring JVM run until it waits at the {@link Gate}. If it ends or times out, records any failure and
+     * stops all its cluster's JVMs.
+     */
     void takeTurn() throws IOException {
         try {
             if (!isRunning || gate.giveTurn()) {
@@ -87,7 +93,7 @@ final class RunningContender implements AutoCloseable {
         close();
     }
 
-    /** One result for each scenario, after the contender has ended. */
+    /** One result for each scenario, after the measuring JVM has ended. */
     List<Measurement> results(int round) throws IOException {
         String reason = failure;
         return reason == null

@@ -36,7 +36,7 @@ public final class ServedCluster implements MeasuredCluster {
         this(library, configs, setup, ManagementFactory.getRuntimeMXBean().getInputArguments());
     }
 
-    /** The same, but child processes get these options instead of those of this JVM. */
+    /** Starts the servers. Child processes get {@code jvmOptions} instead of the options of this JVM. */
     public ServedCluster(RemoteLibrary library, List<MemberConfig> configs, Setup setup, List<String> jvmOptions)
             throws Exception {
         this.jvmOptions = jvmOptions;
@@ -76,7 +76,7 @@ public final class ServedCluster implements MeasuredCluster {
         return List.copyOf(clients);
     }
 
-    /** Returns the reason if a client's command was not committed. */
+    /** Connects all clients to the leader, and lets each commit the command. Returns the first failure, or null. */
     private @Nullable Throwable connect(byte[] command) throws Exception {
         int leader = awaitLeader();
         if (leader != connectedWith) {

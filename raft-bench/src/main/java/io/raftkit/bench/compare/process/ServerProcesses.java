@@ -83,7 +83,7 @@ public final class ServerProcesses implements AutoCloseable {
                 .start());
     }
 
-    /** Connects clients, the same number with each server, and sets each key once. Waits until the servers answer. */
+    /** Waits until the servers answer, sets each key once, and returns a load whose clients are spread over them. */
     public ConnectionLoad connect(int connections, int keys, int valueBytes) throws IOException, InterruptedException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS);
         while (true) {

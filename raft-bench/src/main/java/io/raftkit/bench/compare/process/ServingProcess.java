@@ -28,7 +28,7 @@ final class ServingProcess implements RunningServer {
     private final String name;
     private final Process process;
 
-    /** Whether it leads; empty when it has ended. */
+    /** The child's answers to whether it leads. An empty one means that the child has ended. */
     private final BlockingQueue<Optional<Boolean>> answers = new LinkedBlockingQueue<>();
 
     ServingProcess(RemoteLibrary library, MemberConfig config, int clientPort, List<String> jvmOptions)

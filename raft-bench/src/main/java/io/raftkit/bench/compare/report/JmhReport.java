@@ -67,7 +67,7 @@ public final class JmhReport {
         return parts[Math.max(0, parts.length - fromEnd)];
     }
 
-    /** The heading has the parameters that all rows share. */
+    /** Adds the table of one benchmark class. Its heading has the parameters that all rows share. */
     private void addTable(String suite, List<JsonNode> results) {
         List<String> shared = parameters(results.get(0));
         results.forEach(result -> shared.retainAll(parameters(result)));

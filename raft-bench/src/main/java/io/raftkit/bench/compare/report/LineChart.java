@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * Draws lines as SVG. The x axis has one evenly spaced place for each number of concurrent requests that occurs; the y
- * axis is logarithmic.
+ * Draws lines as SVG. The x axis has one evenly spaced position for each number of concurrent requests that occurs; the
+ * y axis is logarithmic.
  */
 public final class LineChart {
     private static final List<String> COLOURS =

@@ -124,11 +124,11 @@ public final class ReportTables {
         return table;
     }
 
-    /** One row for each point and library, with medians over the rounds. */
+    /** One row for each {@link Report.Point} and library, with medians over the rounds. */
     static TextTable results(Report report) {
         TextTable table = new TextTable().row(List.copyOf(COLUMNS.keySet()));
         report.byPoint().forEach((point, libraries) -> {
-            // At a part of its capacity, each library has its own rate.
+            // At a percentage of its maximum throughput, each library has its own rate.
             boolean isComparable = point.percentOfCapacity() == 0;
             boolean isIdle = point.workload().equals(Workload.IDLE);
             libraries.forEach((name, rounds) -> {
@@ -148,7 +148,7 @@ public final class ReportTables {
         return table;
     }
 
-    /** The first library of each point relative to each other one; empty if nothing can be compared. */
+    /** The first library of each {@link Report.Point} relative to each other one; empty if nothing can be compared. */
     static Optional<TextTable> ratios(Report report) {
         TextTable table = new TextTable()
                 .row(
@@ -198,12 +198,14 @@ public final class ReportTables {
         return legend;
     }
 
-    /** A warning if other processes used the processors during a measurement. */
+    /** A warning if other processes used more than {@link OtherLoad#LIMIT} percent of a core during a measurement. */
     public static Optional<String> warning(Report report) {
         return warning(report.mostForeignCpuPercent());
     }
 
-    /** The same for the most that other processes used, in percent of a core. */
+    /**
+     * A warning if {@code most}, the peak load of other processes, exceeds {@link OtherLoad#LIMIT} percent of a core.
+     */
     static Optional<String> warning(double most) {
         return most <= OtherLoad.LIMIT
                 ? Optional.empty()
@@ -234,7 +236,7 @@ public final class ReportTables {
                 median("%,.3f", rounds, Counts::contextSwitches));
     }
 
-    /** Empty if no round has this count. */
+    /** Formats the median of one of the {@link Counts} over the rounds; empty if no round has that value. */
     private static String median(String pattern, RoundStatistics rounds, ToDoubleFunction<Counts> count) {
         double[] known = rounds.rounds().stream()
                 .mapToDouble(counted(count))
@@ -247,7 +249,7 @@ public final class ReportTables {
         return round -> round.counts() == null ? -1 : count.applyAsDouble(round.counts());
     }
 
-    /** Empty if no round has a time for this role. */
+    /** Formats the median processor time of one role, such as the leader; empty if no round has a time for it. */
     private static String cpu(RoundStatistics rounds, ToDoubleFunction<CpuByRole> role) {
         double[] micros = rounds.rounds().stream()
                 .flatMap(round -> Stream.ofNullable(round.cpuByRole()))

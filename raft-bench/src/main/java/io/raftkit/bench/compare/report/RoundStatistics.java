@@ -31,7 +31,7 @@ public record RoundStatistics(List<Measurement> rounds) {
         rounds = List.copyOf(rounds);
     }
 
-    /** Whether there is a round without a failure. The other methods need one. */
+    /** Whether there is a round without a failure. {@link #median} and {@code spread} need one. */
     public boolean hasSucceeded() {
         return rounds.stream().anyMatch(Measurement::succeeded);
     }
@@ -59,7 +59,7 @@ public record RoundStatistics(List<Measurement> rounds) {
     }
 
     /**
-     * Throughput relative to the fastest other library in the same round.
+     * Throughput relative to the fastest other library in the same round, not counting {@link RemoteLibrary#ECHO}.
      *
      * @param self name of this library
      * @param all statistics of all libraries, by name

@@ -24,7 +24,7 @@ public final class TextTable {
         return row(List.of(cells));
     }
 
-    /** All rows with the columns that are not empty, each as long as the first one. */
+    /** All rows, padded to equal length, without the columns that have no text below their name. */
     public List<List<String>> rows() {
         int columns = rows.stream().mapToInt(List::size).max().orElse(0);
         int[] shown = IntStream.range(0, columns)
