@@ -17,7 +17,7 @@ public record AcceptedTokens(Set<String> toRead, Set<String> toWrite, Set<String
     /**
      * Checks the tokens.
      *
-     * @throws IllegalArgumentException if one has less than 16 characters, or is in two of the sets
+     * @throws IllegalArgumentException if a token has fewer than 16 characters, or is in two of the sets
      */
     public AcceptedTokens {
         toRead = checked(toRead);

@@ -49,7 +49,7 @@ public final class ClientOptions {
                 NodeId.of(nameInCertificate), options, false, token, requestTimeout, maxPendingBytes, callbacks));
     }
 
-    /** Allows connections to other hosts without TLS, if every host of the network is trusted. */
+    /** Turns TLS off, and allows connections to other machines. Use this only on a trusted network. */
     public ClientOptions plainText() {
         return new ClientOptions(
                 new ClientSettings(name, null, true, token, requestTimeout, maxPendingBytes, callbacks));
@@ -93,7 +93,7 @@ public final class ClientOptions {
 
     /**
      * Limits the memory for unanswered requests. Further requests fail with {@code OverloadedException}. No command may
-     * be longer than half of it.
+     * be longer than half of this limit.
      *
      * @param most at least 1 MiB
      */

@@ -103,7 +103,7 @@ public final class ClientPort implements AutoCloseable {
         sockets.group().forEach(each -> loops.put(each, new PortLoop((EventLoop) each, shared)));
     }
 
-    /** Serves clients on this host, without TLS and tokens. */
+    /** Serves clients on this machine only, without TLS and tokens. */
     public static ClientPort open(RaftNode node, String address) {
         return open(node, address, ClientPortOptions.DEFAULTS);
     }
@@ -124,14 +124,14 @@ public final class ClientPort implements AutoCloseable {
                 () -> serve(new PortTarget.Standalone(node), HostPort.parse(address), options, threads));
     }
 
-    /** Serves the clients of all groups of a host on this machine, without TLS and tokens. */
+    /** Serves all groups of a host to clients on this machine only, without TLS and tokens. */
     public static ClientPort open(RaftHost host, String address) {
         return open(host, address, ClientPortOptions.DEFAULTS);
     }
 
     /**
-     * Serves the clients of all groups of a host, also of those that start later. A token has the same rights in each
-     * group. Clients of earlier releases reach the group {@code default}.
+     * Serves the clients of all groups of a host, including groups that start later. A token has the same rights in
+     * each group. Clients of earlier releases reach the group {@code default}.
      *
      * @throws TransportException if it cannot listen at the address, or the options do not allow it
      */
@@ -250,12 +250,12 @@ public final class ClientPort implements AutoCloseable {
         loops.values().forEach(PortLoop::checkTokens);
     }
 
-    /** The queries and event requests of all clients that wait for the node. */
+    /** The number of queries and event requests, from all clients, that a node has yet to answer. */
     int pendingRequests() {
         return loops.values().stream().mapToInt(PortLoop::pendingRequests).sum();
     }
 
-    /** The port number. The system chooses it if {@code address} has port 0. */
+    /** The port number. The system chooses it if the address passed to {@code open} has port 0. */
     public int port() {
         return channels.stream()
                 .filter(ServerChannel.class::isInstance)

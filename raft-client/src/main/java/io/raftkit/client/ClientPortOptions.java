@@ -50,7 +50,7 @@ public final class ClientPortOptions {
         return new ClientPortOptions(options, false, tokens, maxConnections, advertised, hosts);
     }
 
-    /** Allows connections from other hosts without TLS, if every host of the network is trusted. */
+    /** Turns TLS off, and allows connections from other machines. Use this only on a trusted network. */
     public ClientPortOptions plainText() {
         return new ClientPortOptions(null, true, tokens, maxConnections, advertised, hosts);
     }
@@ -58,7 +58,7 @@ public final class ClientPortOptions {
     /**
      * Requires tokens: one to read, one to read and write. No client may administer the cluster.
      *
-     * @throws IllegalArgumentException if one has less than 16 characters, or both are the same
+     * @throws IllegalArgumentException if a token has fewer than 16 characters, or both are the same
      */
     public ClientPortOptions tokens(String toRead, String toWrite) {
         AcceptedTokens fixed = new AcceptedTokens(Set.of(toRead), Set.of(toWrite), Set.of());
@@ -69,7 +69,7 @@ public final class ClientPortOptions {
      * Requires tokens: one to read, one to read and write, and one that also allows membership changes, leadership
      * transfers and snapshots.
      *
-     * @throws IllegalArgumentException if one has less than 16 characters, or two are the same
+     * @throws IllegalArgumentException if a token has fewer than 16 characters, or two are the same
      */
     public ClientPortOptions tokens(String toRead, String toWrite, String toAdminister) {
         AcceptedTokens fixed = new AcceptedTokens(Set.of(toRead), Set.of(toWrite), Set.of(toAdminister));

@@ -52,7 +52,8 @@ public final class HostJob {
      * others. If the future is cancelled, the job starts no work on further groups.
      *
      * @param progress receives progress messages for an operator, one call at a time; must not block
-     * @return the {@linkplain JobPlan#warnings warnings}; fails with {@code OutcomeUnknownException} if work is left
+     * @return the {@linkplain JobPlan#warnings warnings}; fails with {@code OutcomeUnknownException} if the job gives
+     *     up before it reaches the desired state
      */
     public CompletableFuture<List<String>> run(Consumer<String> progress) {
         return answer(job.run(progress));

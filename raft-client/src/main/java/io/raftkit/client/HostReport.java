@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param address the host's Raft address; empty if the host has not answered
  * @param replicas all replicas that the host stores, sorted by group name
- * @param problem why it has not answered; empty if it has
+ * @param problem why the host has not answered; empty if it has
  */
 public record HostReport(NodeId host, String address, List<Replica> replicas, String problem) {
     /**

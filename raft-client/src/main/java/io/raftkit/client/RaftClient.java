@@ -61,7 +61,7 @@ public final class RaftClient implements RaftAccess, AutoCloseable {
     }
 
     /**
-     * Connects without TLS to servers on this host, for instance {@code n1=:7100}.
+     * Connects without TLS to servers on this machine, for instance {@code n1=:7100}.
      *
      * @param servers see {@link #connect(ClientOptions, String...)}
      */
@@ -130,7 +130,7 @@ public final class RaftClient implements RaftAccess, AutoCloseable {
         return calls.link();
     }
 
-    /** The servers that this client knows: the listed ones, followed by those that it has learned from the cluster. */
+    /** The servers that this client knows: those passed to {@code connect}, then those learned from the cluster. */
     public List<Endpoint> servers() {
         return ServerList.named(calls.servers().list().all());
     }
@@ -139,7 +139,7 @@ public final class RaftClient implements RaftAccess, AutoCloseable {
         return connections;
     }
 
-    /** The memory that unanswered requests hold. */
+    /** The bytes that the unanswered requests of all groups count against {@code maxPendingBytes}. */
     long pendingBytes() {
         return connections.pendingBytes().get();
     }

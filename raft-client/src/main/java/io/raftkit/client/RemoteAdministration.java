@@ -52,12 +52,15 @@ public final class RemoteAdministration implements Administration {
         return askOnce(server, ExecutingQueries.STATUS_REQUEST, reply -> ServerReports.decode(reply.body()));
     }
 
-    /** The versions of a server; empty if it runs a release before 0.4.0. Fails like {@link #report}. */
+    /**
+     * The RaftKit version, feature level and application version of a server; empty if it runs a release before 0.4.0.
+     * Fails like {@link #report}.
+     */
     public CompletableFuture<Optional<ServerVersions>> versions(NodeId server) {
         return askOnce(server, ExecutingQueries.STATUS_REQUEST, reply -> ServerReports.decodeVersions(reply.body()));
     }
 
-    /** The risks of a server; none if it runs a release before 0.4.0. Fails like {@link #report}. */
+    /** The {@link Risk}s that a server reports; none if it runs a release before 0.4.0. Fails like {@link #report}. */
     public CompletableFuture<List<Risk>> risks(NodeId server) {
         return askOnce(server, ExecutingQueries.STATUS_REQUEST, reply -> ServerReports.decodeRisks(reply.body()));
     }

@@ -165,10 +165,10 @@ public final class RemoteHosts {
     }
 
     /**
-     * A job that moves all replicas off a host. Unlike {@link #drain}, it respects zones. The host takes no replicas
-     * until {@link #undrainHost}, also if the job fails.
+     * A job that moves all replicas off a host. Unlike {@link #drain}, it keeps each group spread over the hosts'
+     * zones. The host takes no replicas until {@link #undrainHost}, also if the job fails.
      *
-     * @param targets empty for all other hosts
+     * @param targets the hosts that may receive the replicas; empty for all other hosts
      */
     public HostJob drainHost(NodeId host, Collection<NodeId> targets) {
         return newJob(new DrainHost(host, List.copyOf(targets)));

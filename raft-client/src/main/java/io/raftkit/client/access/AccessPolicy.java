@@ -19,7 +19,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Gives callers their roles: at the client port, over HTTP, and when they ask to join. Thread-safe. */
+/**
+ * Decides the {@link Role} of each caller from its token: at the client port, over HTTP, and when they ask to join.
+ * Thread-safe.
+ */
 public final class AccessPolicy implements RiskSource {
     private static final String SUPPLIER = "the supplier of tokens has failed, so the earlier tokens stay valid";
 
@@ -35,13 +38,13 @@ public final class AccessPolicy implements RiskSource {
     private final AuditLog audit;
     private volatile List<Risk> risks = List.of();
 
-    /** Empty before {@link #start}. */
+    /** The tokens that the application's supplier last returned, by role. Empty before {@link #start}. */
     private volatile Map<Role, Set<String>> fromCode = Map.of();
 
     /**
-     * A policy that accepts the tokens of both sources.
+     * Creates a policy that accepts the tokens from files and those that the application supplies.
      *
-     * @param files the present tokens of each role that has a file
+     * @param files supplies the current tokens of each role that has a token file
      * @param code the application's supplier; null if it has none
      */
     public AccessPolicy(
@@ -74,7 +77,9 @@ public final class AccessPolicy implements RiskSource {
         return own;
     }
 
-    /** The options for a client port that shares this policy. */
+    /**
+     * Returns options with which a client port uses this policy; {@code options} itself if no tokens are configured.
+     */
     public ClientPortOptions applyTo(ClientPortOptions options) {
         return withoutToken(Port.CLIENT, false).isPresent() ? options : options.tokens(new OfServer(this));
     }
@@ -131,7 +136,7 @@ public final class AccessPolicy implements RiskSource {
         return inCode.isPresent() ? inCode : anywhere;
     }
 
-    /** All comparisons run, in constant time, so that timing reveals nothing. */
+    /** Compares the token with every accepted token, each in constant time, so that timing does not reveal a match. */
     private static Optional<Role> highestRole(String token, Function<Role, Collection<String>> tokens) {
         byte[] shown = token.getBytes(StandardCharsets.UTF_8);
         Role highest = null;
@@ -144,8 +149,8 @@ public final class AccessPolicy implements RiskSource {
     }
 
     /**
-     * The role of a caller without a token. It depends on which token sources are configured, not on their content, so
-     * revoking the last token never opens the port.
+     * The role of a caller without a token; empty if a token is required. It depends on which token sources are
+     * configured, not on their content, so revoking the last token never opens the port.
      *
      * @param isLocal whether only this machine can reach the port
      */

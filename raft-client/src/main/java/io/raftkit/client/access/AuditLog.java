@@ -55,7 +55,10 @@ public final class AuditLog {
         LOG.info(line(what, role, from, outcome));
     }
 
-    /** Logs that a node may join, at most once a minute, because the node repeats its request for every group. */
+    /**
+     * Logs that a node may join. Identical lines are logged at most once a minute, because the node repeats its request
+     * for every group.
+     */
     public synchronized void admitted(String what, String from) {
         long now = nanoTime.getAsLong();
         admittedAt.values().removeIf(time -> now - time >= MINUTE);
@@ -64,7 +67,7 @@ public final class AuditLog {
         }
     }
 
-    /** Logs a refusal; {@code role} is null if the caller has none. */
+    /** Logs a refused request, subject to the rate limit. {@code role} is null if the caller has no role. */
     public synchronized void refused(String what, @Nullable Role role, String from, String reason) {
         reportOmitted();
         if (refusals++ == 0) {

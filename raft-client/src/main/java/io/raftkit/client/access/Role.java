@@ -6,11 +6,11 @@ import java.util.Locale;
 public enum Role {
     /** Status and metrics, but no data. */
     MONITOR,
-    /** Also queries and events. */
+    /** Queries and events, in addition to what {@link #MONITOR} allows. */
     READ,
-    /** Also commands. */
+    /** Commands, in addition to what {@link #READ} allows. */
     WRITE,
-    /** Only to become a member. */
+    /** Only a node's request to join a cluster. */
     JOIN,
     /** Everything. */
     ADMINISTER;
@@ -19,7 +19,7 @@ public enum Role {
         return this == JOIN ? needed == JOIN : compareTo(needed) >= 0;
     }
 
-    /** Its name in messages. */
+    /** The role's name in lower case, for messages. */
     public String word() {
         return name().toLowerCase(Locale.ROOT);
     }

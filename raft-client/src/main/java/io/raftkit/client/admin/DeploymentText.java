@@ -31,13 +31,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The text encoding of job steps, host facts and surveys, for HTTP and the client port: {@code (MarkDrained (isDrained
- * true))}. A record is a list of the names and values of its components, so these names must never change. Unknown
- * fields are ignored in facts, but rejected in a step, where any field may be a precondition. Malformed text causes an
- * {@link IllegalArgumentException}.
+ * The text encoding of {@link Step}, {@link HostFacts} and {@link Survey}, for HTTP and the client port:
+ * {@code (MarkDrained (isDrained true))}. A record is a list of the names and values of its components, so these names
+ * must never change. Unknown fields are ignored in facts and surveys, but rejected in a step, where any field may be a
+ * precondition. Malformed text causes an {@link IllegalArgumentException}.
  */
 public final class DeploymentText {
-    /** The types whose value is one word. */
+    /** The parser for each type that is encoded as a single {@link TextTree} word, rather than as a list. */
     private static final Map<Class<?>, Function<String, Object>> WORDS = Map.ofEntries(
             entry(String.class, word -> word),
             entry(boolean.class, DeploymentText::flag),

@@ -15,7 +15,10 @@ import io.raftkit.model.NodeStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Adapts hosts before 0.4.0, which report fewer facts and cannot run job steps. */
+/**
+ * Adapts hosts before 0.4.0, which send a {@link HostReport} instead of {@link HostFacts}, and cannot run a job's
+ * {@code Step}s.
+ */
 public final class EarlierHosts {
     /** The placeholder for member addresses, which these hosts do not report. */
     public static final String NO_ADDRESS = "unknown";

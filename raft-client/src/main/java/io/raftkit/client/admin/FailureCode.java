@@ -41,7 +41,7 @@ public enum FailureCode {
     UNDER_WAY,
     FAILED;
 
-    /** The header of an HTTP response that has the label. */
+    /** The name of the HTTP response header that carries the {@link #label}. */
     public static final String HEADER = "Raftkit-Failure";
 
     private static final class Mark extends Exception {
@@ -55,7 +55,7 @@ public enum FailureCode {
         }
     }
 
-    /** The name in both protocols, which never changes. */
+    /** This code's name over HTTP and at the client port. It must never change. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }
@@ -87,7 +87,7 @@ public enum FailureCode {
         return failure;
     }
 
-    /** The code that a failure was given. Servers before 0.4.0 send none. */
+    /** The code that {@link #mark} has attached to a failure, if any. Servers before 0.4.0 send none. */
     public static Optional<FailureCode> given(Throwable failure) {
         return Stream.of(cause(failure).getSuppressed())
                 .filter(Mark.class::isInstance)
@@ -111,7 +111,7 @@ public enum FailureCode {
                 : FAILED;
     }
 
-    /** The failure without the wrapper of a future. */
+    /** Unwraps a {@link CompletionException}; returns any other failure unchanged. */
     public static Throwable cause(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The checks before a replica is created. Requests time out, so an unreachable host delays them only briefly. */
+/**
+ * The checks before a replica is created. Requests to other hosts time out, so an unreachable host delays a check only
+ * briefly.
+ */
 final class GroupRules {
     private static final int ANSWER_SECONDS = 5;
 
@@ -46,7 +49,10 @@ final class GroupRules {
         }
     }
 
-    /** Refuses to join a group that none of the given hosts has: with a misspelt name, a replica would wait forever. */
+    /**
+     * Refuses to join if every host that was asked has answered that it has no such group: with a misspelt name, a
+     * replica would wait forever.
+     */
     static void requireJoinable(GroupId group, Outcomes found) {
         if (found.done().isEmpty()
                 && found.failed().values().stream().allMatch(each -> FailureCode.of(each) == FailureCode.NO_GROUP)) {

@@ -34,8 +34,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the replicas of one host. All its ports share this object, so each sees the work that another has begun. No
- * operation blocks, and each can be repeated. A refusal is thrown or fails the future, with a {@link FailureCode}.
+ * Changes the replicas of one host. The host's HTTP and client ports share this object, so each port sees the work that
+ * another has begun. No operation blocks, and each can be repeated. A refusal is thrown or fails the future, with a
+ * {@link FailureCode}.
  */
 public final class HostOperations {
     /**
@@ -44,7 +45,7 @@ public final class HostOperations {
      */
     private static final Map<RaftHost, HostOperations> OPEN = new HashMap<>();
 
-    /** A move that runs or has failed. */
+    /** A move of a replica to the host {@code target}, which is in progress or has failed. */
     public record Move(NodeId target, CompletableFuture<Void> result) {}
 
     private static final int POLL_MILLIS = 50;
@@ -90,7 +91,7 @@ public final class HostOperations {
     /**
      * Creates the operations for a server's host. Call this before opening any port, and {@link #stop} at shutdown.
      *
-     * @param listed the other hosts in its settings
+     * @param listed the other hosts that the server's settings list
      * @param uploads the directory for backups that arrive; null for a server in memory
      * @param onChange called when a replica was removed or has moved
      */
@@ -126,7 +127,7 @@ public final class HostOperations {
         }
     }
 
-    /** Refuses further changes, and waits for those that use the disk. */
+    /** Refuses further changes, and waits up to a minute for those that are running on the {@link Workers}. */
     public void stop() {
         close();
         workers.awaitEnd();
@@ -141,12 +142,14 @@ public final class HostOperations {
         restores.close();
     }
 
-    /** The other hosts at their client ports; none if this host has no such port itself. */
+    /**
+     * Access to the other hosts through their client ports; {@link OtherHosts#NONE} if this host has no client port.
+     */
     public OtherHosts atClientPorts(String token) {
         return clientPorts.stream().findFirst().map(port -> port.apply(token)).orElse(OtherHosts.NONE);
     }
 
-    /** The facts of the host, with all other hosts that it or its ports know. */
+    /** This host's {@link HostFacts}, including the ids of all other hosts that it or its ports know. */
     public HostFacts facts() {
         Set<NodeId> others = new TreeSet<>(host.peers());
         others.addAll(atClientPorts("").known());
@@ -186,7 +189,7 @@ public final class HostOperations {
         return restores;
     }
 
-    /** Creates and starts a replica. Succeeds if it runs with these members. */
+    /** Creates and starts a replica. Also succeeds if the replica already runs with these members. */
     public CompletableFuture<Void> create(GroupId group, List<Endpoint> members, OtherHosts others) {
         List<NodeId> ids = GroupRules.ids(members);
         List<NodeId> strangers = host.isStored(group) ? List.of() : GroupRules.except(others.known(), ids);
@@ -257,7 +260,7 @@ public final class HostOperations {
         });
     }
 
-    /** Starts a replica that has failed, or does not run. */
+    /** Starts a stored replica that is not running, or restarts one that has failed. */
     public CompletableFuture<Void> start(GroupId group) {
         return workers.run(group, () -> {
             requireStored(group);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * that internal type.
  */
 public final class HostsOfClient {
-    /** Hosts that also send backups. */
+    /** {@link Hosts} from which a backup of a group can also be downloaded. */
     public interface WithBackups extends Hosts {
         /** Opens a backup of exactly this cluster, even if other clusters have the same group name. */
         CompletableFuture<SnapshotStream> backup(SurveyedGroup group);

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * The rules for changes of single members, and of the leader. A change of members completes with the index of the new
  * configuration.
  *
- * @param view the status from which changes are derived
- * @param catchUp completes when the view of a server that does not lead has all committed changes
+ * @param view supplies the node status whose configuration a change starts from
+ * @param catchUp used if the node is not the leader; completes when {@code view} includes all committed changes
  * @param newIncarnations see {@link RaftNode#newIncarnation}
  */
 public record MemberChanges(
@@ -36,12 +36,12 @@ public record MemberChanges(
         Supplier<NodeStatus> view,
         Supplier<CompletableFuture<Long>> catchUp,
         Function<NodeId, Optional<Incarnation>> newIncarnations) {
-    /** The changes through a node, which forwards them to the leader. */
+    /** Makes changes through a local node, which forwards them to the leader. */
     public static MemberChanges at(RaftNode node) {
         return new MemberChanges(node.administration(), node::status, node::readIndex, node::newIncarnation);
     }
 
-    /** The changes at a client, which derives the whole configuration from a server's status. */
+    /** Makes changes from a client, which derives the whole configuration from a server's status. */
     public static MemberChanges from(NodeStatus status, Administration administration) {
         return new MemberChanges(administration, () -> status, () -> completedFuture(0L), member -> Optional.empty());
     }
@@ -55,7 +55,7 @@ public record MemberChanges(
         return address.toLowerCase(Locale.ROOT).replaceFirst("^(localhost)?:(?=[0-9]+$)", "127.0.0.1:");
     }
 
-    /** Adds a member whose id and address are both free. */
+    /** Adds a member. Fails if an existing member has the same id or address. */
     public CompletableFuture<Long> add(Member wanted) {
         return change(status -> {
             requireFree(wanted, status.configuration());
@@ -109,7 +109,10 @@ public record MemberChanges(
         });
     }
 
-    /** The member starts as a learner, because its votes and acknowledged entries are lost with its data. */
+    /**
+     * Re-adds a member that has lost its data. A voter becomes a learner, because its votes and acknowledged entries
+     * are lost too.
+     */
     public CompletableFuture<Long> readmit(NodeId id) {
         return change(status -> {
             if (!status.isLeader()) { // only the leader has seen the new incarnation
@@ -165,8 +168,8 @@ public record MemberChanges(
     }
 
     /**
-     * Reports an unknown outcome as "in progress" if this follower sees that the leader of the same term has started to
-     * change the configuration.
+     * Reports an unknown outcome as {@link FailureCode#UNDER_WAY} if this follower sees that the leader of the same
+     * term has started to change the configuration.
      */
     private Throwable explained(NodeStatus before, Throwable failure) {
         NodeStatus now = view.get();

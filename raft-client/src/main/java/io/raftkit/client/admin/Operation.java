@@ -1,12 +1,12 @@
 package io.raftkit.client.admin;
 
-/** Every operation of monitoring and administration. Commands, queries and events are the application's. */
+/** The monitoring and administration operations of a server. Commands, queries and events are not among them. */
 public enum Operation {
     /** The role, log, health and members of a node or replica. */
     STATUS,
-    /** Only over HTTP, which Prometheus speaks. */
+    /** Reads the metrics. Available only over HTTP, which Prometheus uses. */
     METRICS,
-    /** The replicas of a host, or one of them. */
+    /** Reports all replicas of a host, or its replica of one group. */
     LIST_GROUPS,
 
     /** Replaces the whole configuration. Available only over the client port, for {@code Administration} in Java. */
@@ -27,13 +27,13 @@ public enum Operation {
     REMOVE_GROUP,
     MOVE_GROUP,
     DRAIN,
-    /** One piece of the backup for {@link #RESTORE_GROUP}. */
+    /** Uploads one chunk of the backup for {@link #RESTORE_GROUP}. */
     UPLOAD_BACKUP,
     RESTORE_GROUP,
-    /** One step of a job. */
+    /** Runs one {@code Step} of an administrative job, such as moving a replica, on a host. */
     RUN_STEP;
 
-    /** Whether it changes something or reveals the state, and so needs an administrator. The others only monitor. */
+    /** Whether the operation changes something or reveals application data, and so needs the administrator role. */
     public boolean isAdministrative() {
         return this != STATUS && this != METRICS && this != LIST_GROUPS;
     }

@@ -12,7 +12,7 @@ import java.util.function.Function;
 
 /** Asks other hosts about a group, with the token of the administrator whose request is being served. */
 public interface OtherHosts {
-    /** For a host that can ask no other. */
+    /** The implementation for a host that cannot reach other hosts: it knows none, and every request fails. */
     OtherHosts NONE = new OtherHosts() {
         @Override
         public Set<NodeId> known() {
@@ -31,7 +31,10 @@ public interface OtherHosts {
     /** The members that a host's replica knows. Fails with {@link FailureCode#NO_GROUP} if the host has none. */
     CompletableFuture<List<NodeId>> members(NodeId host, GroupId group);
 
-    /** Sends a request to the client ports of all hosts, including this one. */
+    /**
+     * Calls {@code request} with a {@link Hosts} that reaches all hosts, including this one, at their client ports.
+     * Fails by default.
+     */
     default <T> CompletableFuture<T> relay(Function<Hosts, CompletableFuture<T>> request) {
         return failedFuture(FailureCode.NO_ADDRESS.failure(
                 "this server has no client port, so it cannot ask other hosts at theirs"));

@@ -70,7 +70,10 @@ public final class Restores {
     /** Guarded by this object. */
     private final Map<GroupId, Upload> uploads = new HashMap<>();
 
-    /** When each host last failed to answer, so that a dead one does not delay each of many restores. */
+    /**
+     * When each host last failed to answer {@link #checkName}, which then skips it for {@link #MAX_PAUSE}, so that a
+     * dead host does not delay every restore.
+     */
     private final Map<NodeId, Long> silentAt = new ConcurrentHashMap<>();
 
     Restores(RaftHost host, Workers workers, @Nullable Path directory) {
@@ -164,7 +167,7 @@ public final class Restores {
         }
     }
 
-    /** Restores the uploaded file. Repeating it waits for the restore that runs, or returns its result. */
+    /** Restores the uploaded file. A repeated call waits for the same restore, or returns its result. */
     public synchronized CompletableFuture<Void> restore(GroupId group, Format format, OtherHosts others) {
         Upload upload = uploads.get(group);
         Path file = upload == null ? null : upload.file;
@@ -211,13 +214,16 @@ public final class Restores {
         }
     }
 
-    /** The bytes of the state that the restore of a group has written. */
+    /** How many bytes of snapshot data the restore of this group has written so far. */
     public synchronized long restoredBytes(GroupId group) {
         Upload upload = uploads.get(group);
         return upload == null ? 0 : upload.restoredBytes.get();
     }
 
-    /** Deletes the files, after the workers were closed. A task that still runs deletes its own. */
+    /**
+     * Deletes the files of idle uploads, after the workers were closed. A running write or restore deletes its file
+     * when it ends.
+     */
     synchronized void close() {
         uploads.values().stream().filter(upload -> !upload.isBusy()).forEach(upload -> delete(upload.file));
     }

@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules for repairing the state of a member, which only its own server can do. Each request completes with the
- * index of the last entry in that state.
+ * Serves requests to rebuild or accept a member's state machine state, which only that member's server can do. Each
+ * request completes with the index of the last entry in that state.
  */
 public record StateRepairs(RaftNode node) {
 

@@ -5,7 +5,7 @@ import io.raftkit.model.Endpoint;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The rules for confirming an application version, at any member. */
+/** Serves an operator's request to confirm an application version, so that it becomes active. Works at any member. */
 public record VersionChanges(RaftNode node) {
     /** A prefix of the version that requests only a {@link #check}. Servers of 0.4.0 reject it as not a number. */
     public static final String DRY_RUN = "check-";

@@ -12,9 +12,9 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Creates and removes a group on all its members, by asking each for one of its {@link HostOperations}: no Raft message
- * creates or removes a replica. Runs in the server that got an HTTP request, or in a tool that reaches the client
- * ports. Each change can be repeated.
+ * Creates and removes a group on all its members, by asking each host to create or remove its own replica
+ * ({@link HostOperations}): no Raft message creates or removes a replica. Runs in the server that got an HTTP request,
+ * or in a tool that reaches the client ports. Each change can be repeated.
  *
  * @param home the server itself; for a tool, a host that has the group if there is one
  */
@@ -22,7 +22,8 @@ public record WholeGroups(NodeId home, Hosts hosts) {
     /** All hosts, including {@link WholeGroups#home}. */
     public interface Hosts extends OtherHosts {
         /**
-         * Whether the host's address is known now. Others advertise theirs once they share a group with {@code home}.
+         * Whether the host's address is known now. Other hosts advertise their addresses once they share a group with
+         * {@code home}.
          */
         boolean isReachable(NodeId host);
 

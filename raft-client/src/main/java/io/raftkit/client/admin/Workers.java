@@ -22,7 +22,7 @@ final class Workers {
 
     private static final Logger LOG = LoggerFactory.getLogger(Workers.class);
 
-    /** A client may ask for all groups of a large host at once. */
+    /** The limit for queued changes. High, because a client may request a change to every group of a host at once. */
     private static final int MAX_WAITING = 100_000;
 
     private static final long IDLE_SECONDS = 1;

@@ -17,24 +17,27 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes a backup at a node, and reads its pieces on a thread of its own. Holds one piece at a time. */
+/**
+ * Makes a backup at a node, and reads it on a dedicated thread, one piece at a time. A piece is a type byte, such as
+ * {@link #STATE}, followed by its content.
+ */
 public final class BackupSender implements AutoCloseable {
     /** The length of the longest piece. */
     public static final int MAX_PIECE_BYTES = 1 << 20;
 
     /**
-     * The snapshot is being written. Tells the receiver that the server is alive. The content is empty or {@code
-     * SnapshotStream.Origin.encode}, which receivers before 0.4.0 skip.
+     * The type of a keep-alive piece, which is sent until the snapshot is ready. The content is empty or
+     * {@code SnapshotStream.Origin.encode}, which receivers before 0.4.0 skip.
      */
     static final byte WAITING = 0;
 
-    /** The content is {@code Snapshot.encode}. */
+    /** The type of the piece that holds the snapshot's metadata, from {@code Snapshot.encode}. */
     static final byte DESCRIPTION = 1;
 
-    /** The content is the next part of the state. */
+    /** The type of a piece that holds the next chunk of the snapshot's data. */
     static final byte STATE = 2;
 
-    /** The content is the reason, as text. */
+    /** The type of a final piece that says why the backup has failed, as text. */
     static final byte FAILURE = 3;
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupSender.class);

@@ -46,7 +46,9 @@ public final class AddressBook {
         return listed;
     }
 
-    /** The hosts that are not listed, and the servers that were found behind a balancer. From any thread. */
+    /**
+     * The discovered addresses: peers that hosts have reported, and servers found behind a load balancer. Thread-safe.
+     */
     List<Endpoint> learned() {
         return balancer.exists()
                 ? Stream.concat(balancer.found().stream(), learned.stream())
@@ -99,16 +101,17 @@ public final class AddressBook {
         firstHost.complete(null);
     }
 
-    /** The connection to a host has ended. */
+    /** Called when the connection to a host has ended. Stops waiting for the peer addresses that this host lacked. */
     void lost(Endpoint host) {
         awaited.remove(host);
     }
 
     /**
-     * The advertised addresses that this client can dial, and that are not listed.
+     * The advertised addresses that this client can dial, and that it was not configured with. With a load balancer,
+     * returns every member at the balancer's address instead.
      *
      * @param source the server that has sent the directory, as the client has dialled it
-     * @param isOnThisHost whether that server is on the client's host, so that loopback addresses mean the same to both
+     * @param isOnThisHost whether that server is on the client's machine, so that its loopback addresses are usable
      */
     List<Endpoint> unlisted(MemberPorts directory, Endpoint source, boolean isOnThisHost) {
         if (balancer.exists()) {

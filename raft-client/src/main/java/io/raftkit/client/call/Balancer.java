@@ -33,7 +33,10 @@ public final class Balancer {
      */
     static final String ADVICE = "a load balancer must use round robin, without session affinity";
 
-    /** A balancer that chooses at random misses a running server in fewer than one of 3,000 searches. */
+    /**
+     * A search's connection attempts per known server. With this many, a balancer that chooses at random misses a
+     * running server in about one of 3,000 searches at worst.
+     */
     private static final int ATTEMPTS_PER_SERVER = 8;
 
     /**
@@ -103,7 +106,7 @@ public final class Balancer {
         return endpoint.id().equals(ANY);
     }
 
-    /** Whether the client has an address without an id. From any thread. */
+    /** Whether the client uses a load balancer, that is, was given an address without a node id. Thread-safe. */
     boolean exists() {
         return !addresses.isEmpty();
     }
@@ -135,7 +138,7 @@ public final class Balancer {
         return hasExplored ? List.copyOf(reached) : List.of();
     }
 
-    /** Notes the address that a server has announced. */
+    /** Records a server's advertised address, to dial it directly if the balancer does not lead to that server. */
     void announced(Endpoint server) {
         if (addresses.stream().noneMatch(each -> AddressBook.isSame(server, new Endpoint(server.id(), each)))) {
             ownAddresses.put(server.id(), server.address());
@@ -165,7 +168,7 @@ public final class Balancer {
         return true;
     }
 
-    /** A connection to this server is open, through the balancer or at its own address. */
+    /** Ends the backoff for a server that was reached, through the balancer or at its own address. */
     void connected(Endpoint server) {
         backoffs.remove(server);
     }

@@ -17,20 +17,23 @@ abstract class Call {
 
     final Frame request;
 
-    /** Measured on the event loop's clock. */
+    /** When the request times out, as a value of {@link Servers#nanoTime}. */
     final long deadline;
 
     /** The server that must get the request; null for any. */
     final @Nullable GroupAttachment target;
 
-    /** The server to which the request was written, so that it may have had an effect. */
+    /**
+     * The server to which the request was written; null until then. Once this is set, the request may have had an
+     * effect.
+     */
     @Nullable
     GroupAttachment sentTo;
 
-    /** The number of the request on that connection. */
+    /** The request's number on the connection to {@link #sentTo}, by which its reply is matched. */
     long number;
 
-    /** The number of periodic router checks since the request was written. */
+    /** The time since the request was written, counted in checks of {@link Router#CHECK_INTERVAL}. */
     int checksWaited;
 
     /** Whether the server has reported that it executes this query. */
@@ -65,7 +68,7 @@ abstract class Call {
         return request.kind().hasEffect() ? unknown(reason) : new ReadTimeoutException(reason);
     }
 
-    /** The failure of a change that was sent, and has no answer. */
+    /** The failure for a request that may change state, and was sent but not answered. */
     static RaftException unknown(String reason) {
         return new OutcomeUnknownException(reason + "; the request may or may not take effect");
     }

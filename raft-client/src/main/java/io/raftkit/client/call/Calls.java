@@ -22,7 +22,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What the calls of one group share: their memory, their futures, and the highest index in any answer. */
+/**
+ * Reserves memory for a client's {@link Call}s to one group, completes their futures, and records the highest log index
+ * in any answer.
+ */
 @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
 public final class Calls {
     /**
@@ -50,7 +53,7 @@ public final class Calls {
         this.link = new ClientLink(this);
     }
 
-    /** The link that all sessions of this group share. */
+    /** The {@link ClientLink} through which all of this client's sessions with the group send their requests. */
     public ClientLink link() {
         return link;
     }
@@ -69,7 +72,8 @@ public final class Calls {
     }
 
     /**
-     * Creates the future of a change. As on a node, {@code cancel} returns false, because the change may still happen.
+     * Creates the future of an administrative change. As on a node, {@code cancel} returns false, because the change
+     * may still happen.
      */
     public <T> CompletableFuture<T> newChange() {
         return new RequestFuture<>(isOwnThread) {
@@ -127,7 +131,7 @@ public final class Calls {
         servers.client().pendingBytes().addAndGet(-call.bytes());
     }
 
-    /** The memory that is reserved. */
+    /** The bytes that this group's calls have reserved through {@link #admit}. */
     long pendingBytes() {
         return pendingBytes.get();
     }
@@ -158,7 +162,9 @@ public final class Calls {
         }
     }
 
-    /** Delivers a reply with {@code completion}. The call keeps its memory until then. */
+    /**
+     * Runs {@code completion} through {@link Connections#deliver}, and only then releases the call's reserved memory.
+     */
     void answered(Call call, Frame reply, Runnable completion) {
         servers.client().deliver(reply, () -> {
             release(call);
@@ -166,7 +172,7 @@ public final class Calls {
         });
     }
 
-    /** Delivers the final failure of a call, which keeps its memory until then. */
+    /** Fails the call's future through {@link Connections#deliver}, and only then releases its reserved memory. */
     void failed(Call call, RaftException failure) {
         boolean isGroupUnknown = servers.router().isGroupUnknown();
         servers.client().deliver(() -> {

@@ -138,7 +138,10 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
         return channel == null || hasEnded || !channel.isWritable() ? 0 : channel.bytesBeforeUnwritable();
     }
 
-    /** The frames of all groups that write in one turn of the event loop share a flush. */
+    /**
+     * Writes frames. Frames without a group prefix are flushed at once. Otherwise the flush is a later task on the
+     * event loop, so that several groups share it.
+     */
     void write(Bytes prefix, List<Frame> frames) {
         Channel open = Objects.requireNonNull(channel);
         Frame.append(open, prefix, frames);

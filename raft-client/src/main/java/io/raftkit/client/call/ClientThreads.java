@@ -5,7 +5,10 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The loops that the clients of this process share (ADR 0062). Each ends with its last client. Thread-safe. */
+/**
+ * The {@link SharedLoop}s of all clients in this process (ADR 0062). A loop shuts down when its last client closes.
+ * Thread-safe.
+ */
 final class ClientThreads {
     /** Static, because clients have no common owner. It is empty while no client is open. */
     static final ClientThreads OF_PROCESS = new ClientThreads();
@@ -15,7 +18,10 @@ final class ClientThreads {
 
     private ClientThreads() {}
 
-    /** A new loop, or the one with the fewest clients. */
+    /**
+     * Assigns a loop to a client: a new loop while there are fewer than {@code maxLoops}, else the one with the fewest
+     * clients.
+     */
     synchronized SharedLoop acquire() {
         SharedLoop loop = clients.size() < maxLoops
                 ? new SharedLoop()

@@ -36,7 +36,10 @@ final class ClusterChoice {
     /** The cluster id that each server reported. Kept when a server stops, so that a restart cannot tip the choice. */
     private final Map<NodeId, ClusterId> answers = new TreeMap<>();
 
-    /** The clusters that have shown that they can serve. Clusters of standalone nodes always count. */
+    /**
+     * The clusters that can serve: a replica has reported a leader, or a majority of the members has answered. Clusters
+     * of standalone nodes always count.
+     */
     private final Set<ClusterId> able = new HashSet<>();
 
     private final Map<ClusterId, List<NodeId>> members = new HashMap<>();
@@ -65,12 +68,12 @@ final class ClusterChoice {
         return chosen.equals(ClusterId.NONE) && !answers.isEmpty();
     }
 
-    /** Whether further answers are awaited. */
+    /** Whether the client is still waiting for more servers to report their cluster id. */
     boolean isWaiting() {
         return isWaiting;
     }
 
-    /** Whether a host has reported a cluster that supersedes the chosen one. */
+    /** Whether a host has reported a cluster that was recovered or restored from the chosen one. */
     boolean isSuperseded() {
         return isSuperseded;
     }
@@ -83,7 +86,10 @@ final class ClusterChoice {
         return isOfHosts() && Lineage.supersedes(later, earlier);
     }
 
-    /** Takes the answer of a server, and returns false if another cluster is chosen. Call {@link #review} next. */
+    /**
+     * Records the cluster id that a server reports. Returns false if the client has already chosen a different cluster.
+     * Call {@link #review} next.
+     */
     boolean accepts(NodeId server, ClusterId named) {
         if (!chosen.equals(ClusterId.NONE)) {
             isSuperseded |= supersedes(named, chosen);

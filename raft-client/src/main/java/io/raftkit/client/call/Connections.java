@@ -28,7 +28,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** What all groups of a client share: its event loop, its memory, and one connection to each address. */
+/**
+ * What all groups of a client share: its event loop, its budget for pending requests, and one connection to each
+ * address.
+ */
 public final class Connections {
     /** The client stops reading while more than this many bytes of replies wait for their callbacks. */
     private static final long MAX_UNDELIVERED_BYTES = 4 << 20;
@@ -52,7 +55,9 @@ public final class Connections {
     /** Completes futures, and so runs the callbacks of the application. */
     private final Lane answers;
 
-    /** Runs {@link #answers}; null if the shared threads do. */
+    /**
+     * The dedicated thread that runs the tasks of {@link #answers}; null if the {@link SharedLoop}'s threads run them.
+     */
     private final @Nullable OwnThread ownThread;
 
     /** Runs deadline and session timers, which must keep working while a callback blocks. */
@@ -122,7 +127,10 @@ public final class Connections {
         return pendingBytes;
     }
 
-    /** The calls of a group, or of {@link Frame#HOST}. A group that was closed after a recovery gets fresh state. */
+    /**
+     * The calls of a group, or of {@link Frame#HOST}. If the client has closed the group after a recovery, returns a
+     * new object.
+     */
     public Calls calls(String group) {
         Calls calls = groups.open(group);
         if (isClosed) {
@@ -131,7 +139,7 @@ public final class Connections {
         return calls;
     }
 
-    /** Whether the client is used for more than one group. */
+    /** Whether the client has ever been used for a group other than {@code default}. */
     boolean isShared() {
         return groups.hasNamed();
     }
@@ -147,7 +155,10 @@ public final class Connections {
         return hosts.computeIfAbsent(server, address -> new HostConnection(address, this));
     }
 
-    /** Reconnects even an idle client, so that it discovers new hosts before all hosts that it knows are retired. */
+    /**
+     * If no connection is open, dials all known addresses. Even an idle client does this, so that it discovers new
+     * hosts before all hosts that it knows are retired.
+     */
     void hostLost() {
         if (!isClosed && hosts.values().stream().noneMatch(HostConnection::isOpen)) {
             addresses.listed().forEach(server -> to(server).dial());
@@ -155,13 +166,13 @@ public final class Connections {
         }
     }
 
-    /** Closes this channel with the client. On the event loop. */
+    /** Registers a channel, so that it is closed when the client is. On the event loop. */
     void own(Channel channel) {
         channels.add(channel);
         var unused = channel.closeFuture().addListener(closed -> channels.remove(channel));
     }
 
-    /** Runs a task that does not block on the event loop, unless the client is closed first. */
+    /** Runs a task on the event loop after a delay, unless the client is closed first. The task must not block. */
     @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
     public void schedule(Duration delay, Runnable task) {
         if (isClosed) {
@@ -201,7 +212,10 @@ public final class Connections {
         }
     }
 
-    /** Runs a task that completes futures: on this thread, or after the earlier answers if this is the event loop. */
+    /**
+     * Runs a task that completes futures. On the event loop, queues it in {@link #answers}; on any other thread, runs
+     * it directly.
+     */
     public void deliver(Runnable task) {
         if (loop.inEventLoop()) {
             answers.add(task);
@@ -210,7 +224,7 @@ public final class Connections {
         }
     }
 
-    /** Like {@link #deliver(Runnable)}, for a task that holds a reply. */
+    /** Like {@link #deliver(Runnable)}, but counts the reply in {@link #undeliveredBytes()} until the task starts. */
     void deliver(Frame reply, Runnable task) {
         int bytes = reply.body().length();
         undeliveredBytes.addAndGet(bytes);
@@ -240,7 +254,8 @@ public final class Connections {
 
     /**
      * Whether the current thread delivers this client's answers or timeouts, so that blocking on the client would
-     * deadlock. Called before blocking; if the thread serves other clients, it is replaced.
+     * deadlock. Called before blocking. If the result is false and the thread runs the callbacks of other clients,
+     * another thread takes over that work.
      */
     boolean isOwnThread() {
         boolean isOwn = answers.isCurrentThread() || timer.isCurrentThread() || loop.inEventLoop();

@@ -54,7 +54,8 @@ public final class EventsCall extends RetriedCall {
     }
 
     /**
-     * Asks for the events after an index. If the caller completes the future, the request ends at the server.
+     * Asks for the events after a log index. If the caller completes or cancels the future, the request is cancelled at
+     * the server too.
      *
      * @param whose {@link Frame#EVENTS_OF_FIRST} or {@link Frame#EVENTS_OF_ALL}
      */

@@ -50,7 +50,9 @@ public final class GroupAttachment {
     /** The request number that identifies this attachment in ATTACH and DETACH frames; 0 until it is requested. */
     private long attachment;
 
-    /** Whether opening waits for the next frame, which reports the leader. {@link ClusterChoice} needs the leader. */
+    /**
+     * Whether the attachment opens only when the server's LEADER frame arrives. {@link ClusterChoice} needs the leader.
+     */
     private boolean awaitsLeader;
 
     private boolean isOpen;
@@ -59,10 +61,13 @@ public final class GroupAttachment {
     /** The id of the leader as the server has last reported it; empty if it knows none, null before a report. */
     private @Nullable String leader;
 
-    /** The number of checks for which a reply has been due without any byte arriving; -1 if no reply is due. */
+    /**
+     * The number of {@link Router} checks for which a reply has been due without any byte arriving; -1 if no reply is
+     * due.
+     */
     private int silentChecks = -1;
 
-    /** {@link HostConnection#arrivals} when {@link #silentChecks} began. */
+    /** The value of {@link HostConnection#arrivals} when {@link #silentChecks} was set to 0. */
     private long arrivals;
 
     /** Why the last connection or attempt has ended; empty if one has succeeded since. Read on any thread. */
@@ -119,7 +124,7 @@ public final class GroupAttachment {
         return host != null && host.hasGroups();
     }
 
-    /** Whether an answer is due from this server. */
+    /** Whether the group is attaching, or has unsent or unanswered calls here. Sent event requests do not count. */
     boolean isBusy() {
         return isConnecting() || !waiting.isEmpty() || sent.has(call -> !call.isWatch());
     }
@@ -146,7 +151,7 @@ public final class GroupAttachment {
         return hasFailed() && servers.nanoTime() - failedAt < time.toNanos();
     }
 
-    /** Whether the last connection or attempt has ended with a refusal that has this remedy. */
+    /** Whether the last attachment, or attempt to attach, has ended with this {@link Remedy}. */
     boolean needs(Remedy asked) {
         return hasFailed() && remedy == asked;
     }
@@ -203,7 +208,10 @@ public final class GroupAttachment {
         }
     }
 
-    /** Requests addressed to this server bypass a full window, because status probes must find out why it is full. */
+    /**
+     * Requests addressed to this server ignore {@link #WINDOW_BYTES}, because status probes must find out why the other
+     * requests are unanswered.
+     */
     private boolean mayWrite(CallQueue queue) {
         return !queue.isEmpty()
                 && !servers.choice().isWaiting()
@@ -271,7 +279,10 @@ public final class GroupAttachment {
                 call -> call.late(name() + " has not answered within " + time));
     }
 
-    /** Whether a call that another server could take has waited for this many checks. */
+    /**
+     * Whether a sent call that another server could take has waited for this many {@link Router} checks. Considers only
+     * event requests if {@code isWatch}, and otherwise only other calls.
+     */
     boolean hasWaiting(int checks, boolean isWatch) {
         return sent.has(call -> call.isMovable() && call.isWatch() == isWatch && call.checksWaited >= checks);
     }
@@ -283,7 +294,7 @@ public final class GroupAttachment {
         return had;
     }
 
-    /** Whether a reply is due, and no byte has arrived for this many checks. */
+    /** Whether a reply is due, and no byte has arrived for this many {@link Router} checks. */
     boolean isSilentFor(int checks) {
         if (silence() < checks) {
             return false;
@@ -301,7 +312,10 @@ public final class GroupAttachment {
         sent.executes(text);
     }
 
-    /** Fails the calls that another server can take. A live server keeps the queries that it executes. */
+    /**
+     * Fails the sent calls that can be retried on another server. If {@code isLive}, spares the queries that this
+     * server is executing.
+     */
     void abandon(String reason, boolean isLive) {
         end(call -> call.isMovable() && !(isLive && call.isExecuting), call -> {
             call.wasAbandoned = true;
@@ -309,7 +323,7 @@ public final class GroupAttachment {
         });
     }
 
-    /** Ends a call whose caller no longer waits, unless it has ended. */
+    /** Cancels and fails a sent call whose caller no longer waits. Does nothing if the call has already ended. */
     void giveUp(Call call) {
         if (sent.remove(call.number) != null) {
             hasGivenUp = true;
@@ -326,7 +340,7 @@ public final class GroupAttachment {
         return !ended.isEmpty();
     }
 
-    /** Lets the server release what it holds for these calls. */
+    /** Sends CANCEL for the queries and event requests among these calls, so that the server can drop them. */
     private void cancel(List<Call> calls) {
         if (host != null) {
             host.write(

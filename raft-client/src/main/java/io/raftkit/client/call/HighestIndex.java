@@ -3,8 +3,8 @@ package io.raftkit.client.call;
 import io.raftkit.model.ClusterId;
 
 /**
- * The highest index in any answer of a group, and the cluster in which it is valid. Each value has a single writer
- * thread.
+ * The highest log index in any answer that a client has received from a group, and the cluster in which it is valid.
+ * Each value has a single writer thread.
  */
 final class HighestIndex {
     private volatile ClusterId cluster = ClusterId.NONE;
@@ -26,7 +26,7 @@ final class HighestIndex {
         cluster = chosen;
     }
 
-    /** {@code NONE} until the first choice. */
+    /** The cluster in which the index is valid; {@code NONE} until {@link #belongTo} is called. */
     ClusterId cluster() {
         return cluster;
     }

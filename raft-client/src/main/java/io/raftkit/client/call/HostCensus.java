@@ -42,7 +42,7 @@ public final class HostCensus<T> {
         this.deadline = calls.deadline();
     }
 
-    /** Fails if no host answers. */
+    /** Sends the request to all hosts, and collects their decoded answers. The future fails if no host answers. */
     public static <T> CompletableFuture<HostCensus<T>> take(Calls calls, Frame request, Function<Bytes, T> decoder) {
         HostCensus<T> census = new HostCensus<>(calls, request, decoder);
         Servers servers = calls.servers();

@@ -34,7 +34,7 @@ final class HostConnection {
     private final Connections client;
     private final Map<String, GroupAttachment> attached = new HashMap<>();
 
-    /** The groups that wait for the socket, in the order of their turns. */
+    /** The groups that wait for the socket to become writable, in the order in which they will resume. */
     private final Set<GroupAttachment> blocked = new LinkedHashSet<>();
 
     private @Nullable ClientChannel channel;
@@ -210,7 +210,7 @@ final class HostConnection {
         group.ended(remedy, reason);
     }
 
-    /** How many bytes a group may write now. If none, it is resumed in its turn. */
+    /** How many bytes a group may write now. If 0, the group is queued, and {@link #resume} lets it write later. */
     long room(GroupAttachment group) {
         long room = channel == null ? 0 : channel.room();
         if (room == 0) {

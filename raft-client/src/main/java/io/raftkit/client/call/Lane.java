@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A serial executor for one client's tasks, which may block. A turn runs all tasks that are queued at its start. */
 final class Lane {
-    /** A lane whose tasks took n times this long on average runs its next n turns on a separate thread. */
+    /**
+     * If a batch of tasks took n times this long per task, the lane's next n batches (at most {@link #MAX_SLOW_TURNS})
+     * run on a separate thread.
+     */
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private static final long MAX_SLOW_TURNS = 100;
@@ -55,7 +58,7 @@ final class Lane {
         Thread.currentThread().setContextClassLoader(loader);
     }
 
-    /** Runs the tasks that wait now. Later ones get another turn. */
+    /** Runs the tasks that are queued now. If more are added meanwhile, schedules another call of this method. */
     void takeTurn() {
         List<Runnable> batch = takeTasks();
         long start = System.nanoTime();

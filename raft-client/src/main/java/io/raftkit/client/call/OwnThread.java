@@ -55,7 +55,10 @@ final class OwnThread {
         return created;
     }
 
-    /** Gives the lane one turn. The thread is woken once, after the event loop has read all its sockets. */
+    /**
+     * Schedules one call of {@link Lane#takeTurn} on this thread. The thread is woken once, after the event loop has
+     * read all its sockets.
+     */
     void submit(Lane lane, SharedLoop shared) {
         if (shared.loop().inEventLoop()) {
             shared.execute(() -> executor.execute(lane::takeTurn));
@@ -64,7 +67,7 @@ final class OwnThread {
         }
     }
 
-    /** Lets the thread end after its present turn. Called once. */
+    /** Lets the thread end after the tasks that were already submitted. Called once. */
     void shutDown() {
         executor.shutdown();
         if (isByDefault) {

@@ -22,7 +22,10 @@ import io.raftkit.spi.SnapshotStream;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** The hosts of a deployment at their client ports. Futures complete on the threads of the client. */
+/**
+ * Reaches the hosts of a deployment through their client ports, to run jobs and fetch backups. Futures complete on the
+ * threads of the client.
+ */
 public final class PortHosts implements HostsOfClient.WithBackups {
     private static final long FOREVER = Long.MAX_VALUE / 2;
 
@@ -61,7 +64,9 @@ public final class PortHosts implements HostsOfClient.WithBackups {
                         failedFuture(Failure.isOfEarlierRelease(failure) ? EarlierHosts.needsUpgrade(host) : failure)));
     }
 
-    /** Sends a request, and waits as long as its connection lasts. */
+    /**
+     * Sends a request to a host, without a timeout. If the host is unknown, first runs a {@link #survey} to find it.
+     */
     @SuppressWarnings("NullAway") // null is the only value of Void
     public CompletableFuture<Void> change(NodeId host, Frame request) {
         boolean isKnown = servers.list().all().stream()

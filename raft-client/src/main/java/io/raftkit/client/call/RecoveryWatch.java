@@ -29,7 +29,10 @@ final class RecoveryWatch {
                 Math.max(SHORTEST_CHECKS, Math.min(LONGEST_CHECKS, requestTimeout.dividedBy(Router.CHECK_INTERVAL)));
     }
 
-    /** Whether all members belong to another cluster, or no longer have the group while another host has a new one. */
+    /**
+     * Whether no server is usable, and either all members belong to another cluster, or some host does and all other
+     * hosts lack the group.
+     */
     boolean isCertain() {
         return (list.members().stream().allMatch(RecoveryWatch::isForeign) || isReplaced())
                 && list.all().stream().noneMatch(GroupAttachment::isUsable);
@@ -42,7 +45,10 @@ final class RecoveryWatch {
                         .allMatch(each -> !each.isConnecting() && (isForeign(each) || each.needs(Remedy.NO_GROUP)));
     }
 
-    /** Whether the signs of a recovery have lasted too long to be explained by restarts. Called once per check. */
+    /**
+     * Whether the signs of a recovery have lasted too long to be explained by restarts. Called once per {@link Router}
+     * check.
+     */
     boolean check() {
         strangers.removeIf(each -> each.isUsable() || !list.all().contains(each));
         boolean isSuspected = list.all().stream().anyMatch(GroupAttachment::isUsable)
@@ -52,7 +58,10 @@ final class RecoveryWatch {
         return checks >= limit;
     }
 
-    /** Whether the replicas that answer have no leader, and too few members are left in their cluster. */
+    /**
+     * Whether a server is in another cluster, the usable servers are all hosts that know no leader, and at least half
+     * of the members are in another cluster or lack the group.
+     */
     private boolean hasOnlyOldReplicas() {
         return list.all().stream().anyMatch(RecoveryWatch::isForeign)
                 && list.all().stream()
@@ -75,7 +84,9 @@ final class RecoveryWatch {
                 : list.members();
     }
 
-    /** A server of the client's cluster has just reported a leader. */
+    /**
+     * Called when the client's cluster has reported a leader. Adds the servers of other clusters to {@link #strangers}.
+     */
     void clusterWorks() {
         list.all().stream().filter(RecoveryWatch::isForeign).forEach(strangers::add);
     }

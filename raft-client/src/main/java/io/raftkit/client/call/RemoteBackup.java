@@ -86,7 +86,7 @@ public final class RemoteBackup implements BackupReceiver.Pieces {
         }
     }
 
-    /** Waits for the servers on a new thread. */
+    /** Runs {@code opening} on a new thread, because it blocks until a server answers. */
     private static CompletableFuture<SnapshotStream> open(Calls calls, Supplier<SnapshotStream> opening) {
         CompletableFuture<SnapshotStream> answer = calls.newAnswer();
         Thread thread = new Thread(

@@ -34,7 +34,7 @@ abstract class RetriedCall extends Call {
 
     abstract void succeed(Frame reply);
 
-    /** Sends this attempt to any server, or to the leader if the client knows it. */
+    /** Sends this attempt to its {@code target}, or without one, to the server that the {@link Router} chooses. */
     final void send() {
         RaftException refusal = calls.admit(this);
         if (refusal == null) {

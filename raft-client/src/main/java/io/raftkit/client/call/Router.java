@@ -62,7 +62,7 @@ public final class Router {
     /** Whether the calls have last failed because no host has the group. Read on any thread. */
     private volatile boolean isGroupUnknown;
 
-    /** Whether a call has come since {@link #releaseIfUnused}. */
+    /** Whether a call was submitted since {@link #releaseIfUnused} last ran. */
     private boolean wasUsed;
 
     /** Whether the checks of the group {@code default} are paused until the next call or server update. */
@@ -97,7 +97,7 @@ public final class Router {
                 && list.all().stream().anyMatch(each -> each.isOpen() || each.hasFailedWithin(LEADER_REDIAL));
     }
 
-    /** Takes new calls. After the client was closed, on any thread. */
+    /** Queues and sends new calls. After {@link #close}, fails them instead, and may then run on any thread. */
     void take(List<Call> calls) {
         if (isClosed) {
             calls.forEach(call -> call.failed(servers.stopped()));
@@ -162,7 +162,7 @@ public final class Router {
                         call.failed(new UnreachableException("the request was not sent: its server has changed")));
     }
 
-    /** Whether calls wait, and no connection can take them or is being made. */
+    /** Whether calls are queued, the current server is not usable, and no connection attempt is in progress. */
     private boolean isStranded() {
         return !queue.isEmpty() && !present.isUsable() && list.all().stream().noneMatch(GroupAttachment::isConnecting);
     }
@@ -262,9 +262,9 @@ public final class Router {
     }
 
     /**
-     * Switches to the leader. With standalone nodes, the client does not leave a working listed server for a discovered
-     * address, which it may not be allowed to use. With hosts it does, because otherwise the traffic of all groups
-     * would pass through the few listed hosts.
+     * Switches to the leader. With standalone nodes, the client does not leave a working configured server for a
+     * discovered address, which it may not be allowed to use. With hosts it does, because otherwise the traffic of all
+     * groups would pass through the few configured hosts.
      */
     private void followLeader() {
         String leader = present.leader();
@@ -319,7 +319,10 @@ public final class Router {
         return queue.isEmpty() && shunned.isEmpty() && list.all().stream().noneMatch(GroupAttachment::isBusy);
     }
 
-    /** Detaches the group if it had no call since the last time. The next call attaches it again. */
+    /**
+     * Detaches the group from its hosts if it has been idle since this method last ran. The next call attaches it
+     * again.
+     */
     void releaseIfUnused() {
         if (!wasUsed && !isChecking && list.all().stream().noneMatch(GroupAttachment::hasCalls)) {
             list.all().forEach(GroupAttachment::release);

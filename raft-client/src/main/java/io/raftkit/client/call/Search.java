@@ -19,7 +19,7 @@ final class Search {
      * Why no server takes the calls.
      *
      * @param reason the message of their failure
-     * @param isCertain whether the same request would fail again
+     * @param isCertain whether a retry would fail too, because the group does not exist or the token is wrong
      * @param isUnknownGroup whether the group does not seem to exist, so that no call should wait for it
      */
     record Verdict(String reason, boolean isCertain, boolean isUnknownGroup) {

@@ -20,7 +20,7 @@ public final class ServerList {
     private volatile List<GroupAttachment> members;
     private long configurationIndex;
 
-    /** {@code create} takes an address, and whether it is listed. */
+    /** {@code create} takes an address, and whether the client was configured with that address. */
     ServerList(AddressBook addresses, BiFunction<Endpoint, Boolean, GroupAttachment> create) {
         this.addresses = addresses;
         this.create = create;
@@ -87,7 +87,7 @@ public final class ServerList {
                         + all.stream().map(GroupAttachment::server).toList()));
     }
 
-    /** The servers that have recently failed, and why. */
+    /** A message that names the servers that have recently failed or are not usable yet, each with the reason. */
     String problems() {
         return all.stream().flatMap(each -> each.problem().stream()).collect(Collectors.joining("; "));
     }
@@ -96,7 +96,7 @@ public final class ServerList {
      * Adds the addresses of new members and of those that have moved, and forgets learned ones that are out of date.
      *
      * @param source the server that has sent the directory, as the client has dialled it
-     * @param isOnThisHost whether that server is on the client's host, so that loopback addresses mean the same to both
+     * @param isOnThisHost whether that server is on the client's machine, so that its loopback addresses are usable
      */
     void learn(MemberPorts directory, Endpoint source, boolean isOnThisHost) {
         if (directory.configurationIndex() >= configurationIndex) {

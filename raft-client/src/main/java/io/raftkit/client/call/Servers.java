@@ -94,7 +94,7 @@ public final class Servers {
         return router;
     }
 
-    /** The ids of all servers, the current one first. */
+    /** The id of the server that currently gets the calls, followed by the ids of the other members. */
     List<NodeId> ids() {
         return Stream.concat(Stream.of(router.present()), list.members().stream())
                 .map(each -> each.server().id())
@@ -111,7 +111,7 @@ public final class Servers {
         return list.get(id);
     }
 
-    /** Sends a call that was admitted, from any thread. */
+    /** Sends a call that {@link Calls#admit} has accepted. May be called from any thread. */
     void send(Call call) {
         synchronized (outbox) {
             outbox.add(call);
@@ -182,7 +182,7 @@ public final class Servers {
         }
     }
 
-    /** Whether something that ends with the group is open, such as a session or a backup. */
+    /** Whether any {@link #onClose} action is registered, as for an open session or backup. */
     boolean hasDependents() {
         return !onClose.isEmpty();
     }
@@ -192,7 +192,10 @@ public final class Servers {
         onClose.remove(action);
     }
 
-    /** Handles a cluster that was replaced: closes the group, or the whole client if it uses no named groups. */
+    /**
+     * Handles a cluster that was replaced: closes the group, or the whole client if it uses only the group
+     * {@code default}.
+     */
     void closeAfterRecovery() {
         if (isQuietWhenIdle() || client.isShared()) {
             String reason = "the cluster of the group " + group + " has ended, because the group was recovered,"

@@ -73,12 +73,18 @@ final class SharedLoop {
         }
     }
 
-    /** Runs a task that must not throw with the next batch of requests. It may be dropped after the last close. */
+    /**
+     * Runs a task on the event loop, with the next batch of requests. The task must not throw, and may be dropped once
+     * the last client has closed.
+     */
     void executeWithBatch(Runnable task) {
         sends.add(task);
     }
 
-    /** Gives a lane one turn. */
+    /**
+     * Schedules one call of {@link Lane#takeTurn}: on a shared {@link Runner}, or on a separate thread if the lane is
+     * slow or the loop is shutting down.
+     */
     void submit(Lane lane) {
         if (lane.isSlow() || loop.isShuttingDown()) {
             try {
@@ -199,7 +205,7 @@ final class SharedLoop {
         }
     }
 
-    /** Gives turns until no lane is ready, or until it is replaced. */
+    /** Calls {@link Lane#takeTurn} on one ready lane after another, until none is ready or this runner is replaced. */
     private final class Runner implements Runnable {
         private long turns;
         private long turnsAtCheck;

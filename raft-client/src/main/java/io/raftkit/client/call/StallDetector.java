@@ -32,8 +32,8 @@ final class StallDetector {
     private static final int SHORTEST_PATIENCE = 4;
 
     /**
-     * The patience is at most the session timeout divided by this. An idle session may have used half of its timeout
-     * before it sends a request, and an election needs time too.
+     * The {@link #patience} is at most the session timeout divided by this. An idle session may have used half of its
+     * timeout before it sends a request, and an election needs time too.
      */
     private static final int PATIENCES_PER_SESSION = 6;
 
@@ -42,7 +42,7 @@ final class StallDetector {
     /** A lagging server is tolerated if it would catch up within this many probe rounds: about 5 s by default. */
     private static final int ROUNDS_TO_CATCH_UP = 4;
 
-    /** A server that should be left, and one that can take its calls. */
+    /** A stalled server, the reason for leaving it, and a {@code better} server that can take its calls. */
     record Stall(GroupAttachment server, String reason, GroupAttachment better) {}
 
     private final Servers servers;
@@ -66,12 +66,12 @@ final class StallDetector {
         shorten(servers.options().requestTimeout().dividedBy(PATIENCES_PER_REQUEST));
     }
 
-    /** The number of checks after which a server with an outstanding reply counts as unresponsive. */
+    /** The number of {@link Router} checks after which a server with an outstanding reply counts as unresponsive. */
     int patience() {
         return patience.get();
     }
 
-    /** Shortens the patience so that a session with this timeout survives a failover. Thread-safe. */
+    /** Shortens the {@link #patience} so that a session with this timeout survives a failover. Thread-safe. */
     void sessionOpens(Duration timeout) {
         shorten(timeout.dividedBy(PATIENCES_PER_SESSION));
     }
@@ -104,7 +104,10 @@ final class StallDetector {
         return stalls;
     }
 
-    /** Whether the last probe round is fully evaluated, and no further round is being held back. */
+    /**
+     * Whether over {@link #LONGEST_PATIENCE} checks have passed since the last probe round began, so that its reports
+     * are no longer evaluated.
+     */
     boolean isAtRest() {
         return checksSinceRound > LONGEST_PATIENCE;
     }
@@ -161,7 +164,10 @@ final class StallDetector {
         return Optional.empty();
     }
 
-    /** Why the server is worse than one that has a leader; empty if it is not. */
+    /**
+     * Why {@code server} counts as stalled, compared with a server that knows a leader and has reported {@code theirs};
+     * empty if it does not.
+     */
     private String compare(GroupAttachment server, NodeStatus theirs, @Nullable NodeStatus theirsBefore) {
         NodeStatus own = reports.get(server);
         if (server.isSilentFor(patience())) {

@@ -13,9 +13,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The groups of a client, by name. The application's handles, pending calls and attachments keep a group in memory;
- * this table does not. It detaches idle groups, which also frees their memory at the hosts. Only the cluster and the
- * highest index of a group remain, so that read-your-writes still holds for a later handle. Thread-safe.
+ * The groups of a client, by name. The application's {@code GroupClient}s, pending calls and attachments keep a group
+ * in memory; this table does not. It detaches idle groups, which also frees their memory at the hosts. Only the cluster
+ * and the highest index of a group remain, so that read-your-writes still holds for a later {@code GroupClient}.
+ * Thread-safe.
  */
 public final class UsedGroups {
     private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(10);
@@ -105,7 +106,10 @@ public final class UsedGroups {
         });
     }
 
-    /** Detaches the groups that had no call since the last sweep. On the event loop. */
+    /**
+     * Detaches the groups, other than {@code default}, that have no open session or backup and had no call since the
+     * last sweep. On the event loop.
+     */
     public void sweep() {
         forgetCollected();
         all().stream()

@@ -38,7 +38,7 @@ public record CreateGroups(List<GroupId> names, int replicas) implements Goal {
         }
     }
 
-    /** The groups {@code prefix-0} and so on. */
+    /** A goal for the groups {@code prefix-0} to {@code prefix-(count - 1)}. */
     public CreateGroups(String prefix, int count, int replicas) {
         this(
                 IntStream.range(0, requireCount(count))

@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * Goal: the host is marked as drained, is a member of no group, and has no replica.
  *
- * @param targets empty for all other hosts
+ * @param targets the hosts that may receive the replicas; empty for all other hosts
  */
 public record DrainHost(NodeId host, List<NodeId> targets) implements Goal {
     public DrainHost {

@@ -15,7 +15,10 @@ public interface Goal {
      */
     Plan plan(Survey survey, List<Task> failed);
 
-    /** Validates the request against the first survey. Throws {@code InvalidRequestException} if it is invalid. */
+    /**
+     * Validates this goal against the job's first {@link Survey} of the hosts. Throws {@code InvalidRequestException}
+     * if it is invalid.
+     */
     default void check(Survey survey) {}
 
     /** Whether all hosts must answer and support job steps. If false, hosts may be down or older than 0.4.0. */

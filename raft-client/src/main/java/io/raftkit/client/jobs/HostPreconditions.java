@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 public final class HostPreconditions {
     private HostPreconditions() {}
 
-    /** Requires that the host answers, or that another host or a group names it. */
+    /** Requires that the survey knows the host, whether or not the host has answered. */
     public static void requireKnown(Survey survey, NodeId host) {
         if (!isKnown(survey, host)) {
             throw new InvalidRequestException("host " + host + " is unknown; the hosts are "
@@ -25,7 +25,10 @@ public final class HostPreconditions {
         return survey.hosts().containsKey(host) || survey.silent().containsKey(host);
     }
 
-    /** A warning for each lost host that nobody knows. Not an error, so that a finished job can be repeated. */
+    /**
+     * A warning for each host in {@code lost} that the survey does not know. Not an error, so that a finished job can
+     * be repeated.
+     */
     static List<String> unknown(Survey survey, Set<NodeId> lost) {
         return lost.stream()
                 .filter(host -> !isKnown(survey, host))

@@ -10,7 +10,7 @@ public interface Hosts {
     /** Collects the state of all hosts. Fails if no host answers. */
     CompletableFuture<Survey> survey();
 
-    /** Runs a step on a host of the last survey. */
+    /** Runs a {@link Step} on a host that the last {@link #survey} has found. */
     CompletableFuture<Void> run(NodeId host, Step step);
 
     /** Completes after this time. */

@@ -10,9 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Brings a set of hosts to a goal. A job stores nothing, so a repeated run continues an interrupted one.
+ * Changes the replicas on a set of hosts until a {@link Goal} is reached. A job stores nothing, so a repeated run
+ * continues an interrupted one.
  *
- * @param absent hosts that need not answer, besides those that the goal calls lost
+ * @param absent hosts that need not answer, in addition to those in {@link Goal#lost}
  */
 public record Job(Hosts hosts, Goal goal, Set<NodeId> absent) {
     public Job(Hosts hosts, Goal goal) {
@@ -32,7 +33,7 @@ public record Job(Hosts hosts, Goal goal, Set<NodeId> absent) {
 
     /**
      * Runs until a survey shows that the goal is reached, and returns the warnings of all plans. If the future is
-     * cancelled, no further task starts. Fails with {@code OutcomeUnknownException} if work is left.
+     * cancelled, no further task starts. Fails with {@code OutcomeUnknownException} if the job gives up before that.
      *
      * @param progress gets lines for the operator, one call at a time
      */

@@ -17,7 +17,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Goal: the replicas that have asked to join their groups are voters or spares. The hosts may be of any release.
+ * Goal: the replicas that have asked to join their groups are voters or spares (learners kept in reserve). The hosts
+ * may be of any release.
  *
  * @param joining the hosts of these replicas, for each group
  * @param withoutVote the groups in which these replicas only need to be healthy, and need not become voters

@@ -51,7 +51,10 @@ public final class Planner {
         this(survey, Set.of());
     }
 
-    /** Leaves some groups out of the loads, until the caller {@linkplain #count counts} or places them. */
+    /**
+     * Creates a planner that leaves the {@code uncounted} groups out of each host's number of groups, until the caller
+     * {@linkplain #count counts} or places them.
+     */
     public Planner(Survey survey, Set<GroupId> uncounted) {
         this.survey = survey;
         this.targets = new TreeSet<>(survey.hosts().keySet());
@@ -102,7 +105,7 @@ public final class Planner {
         return this;
     }
 
-    /** Adds an existing group with these members to the hosts' loads. */
+    /** Counts an existing group towards the load (the number of groups) of each of these hosts. */
     public void count(Collection<NodeId> members) {
         List<NodeId> counted = new ArrayList<>();
         for (NodeId member : members) {

@@ -10,7 +10,7 @@ import java.util.Set;
  * Goal: all {@link UnderReplicatedGroups} have their planned number of voters. Unlike a recovery, this job starts no
  * new cluster, so it loses no writes and may run after lost hosts have returned.
  *
- * @param kept the groups that keep their present voters
+ * @param kept the groups that keep their current voters, and are only marked as finished
  */
 public record RegrowGroups(List<GroupId> kept) implements Goal {
     @Override
@@ -39,7 +39,10 @@ public record RegrowGroups(List<GroupId> kept) implements Goal {
         return plan;
     }
 
-    /** Old replicas may have accepted writes since the recovery, so this job does not set them aside. */
+    /**
+     * Grows the group, unless replicas of its former cluster remain. Those may have accepted writes since the recovery,
+     * so the operator must clean them up first.
+     */
     private static void regrow(SurveyedGroup group, SameNameClusters named, Planner planner, Plan plan) {
         List<NodeId> old = named.all().stream()
                 .filter(group::supersedes)

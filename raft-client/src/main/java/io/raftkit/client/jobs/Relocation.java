@@ -53,7 +53,10 @@ final class Relocation {
         return group.isSupersededAmong(ofSameName);
     }
 
-    /** Whether at most one cluster with this name is current (not superseded). If not, blocks the plan. */
+    /**
+     * Whether at most one cluster with this name is {@linkplain SameNameClusters#current current}. If not, records an
+     * obstacle in the plan.
+     */
     boolean requireNoRival() {
         if (SameNameClusters.currentOf(ofSameName).size() > 1) {
             SameNameClusters.blockAsAmbiguous(name(), plan);
@@ -117,7 +120,10 @@ final class Relocation {
         return configuration.member(host).map(Member::suffrage).orElse(null) == Suffrage.LEARNER;
     }
 
-    /** Whether the membership is settled, or the group awaits bootstrap. If neither, adds the reason to the plan. */
+    /**
+     * Whether the membership is {@linkplain SurveyedGroup#isSettled settled}, or the group awaits bootstrap. If
+     * neither, adds the reason to the plan.
+     */
     boolean requireKnownMembers() {
         boolean isWaiting = configuration.members().isEmpty()
                 && group.replicas().values().stream().allMatch(replica -> replica.status() != null);
@@ -156,7 +162,7 @@ final class Relocation {
         return !all.isEmpty() && all.stream().filter(this::holdsMember).count() <= all.size() / 2;
     }
 
-    /** Moves a member to the planner's choice among the hosts that are not excluded. */
+    /** Plans to move the replica on {@code source} to a host that the planner chooses, outside {@code excluded}. */
     void moveAway(NodeId source, Planner planner, Collection<NodeId> excluded) {
         Set<NodeId> unfit = new TreeSet<>(excluded);
         unfit.add(source);
@@ -212,7 +218,7 @@ final class Relocation {
         return isOn(host) && !isMember(host) && !replica(host).cluster().equals(ClusterId.NONE);
     }
 
-    /** Blocks the job if this member does not have its replica. */
+    /** Records an obstacle in the plan if this member has lost its replica. */
     void requireReplica(NodeId member) {
         if (!holdsMember(member)) {
             plan.block(

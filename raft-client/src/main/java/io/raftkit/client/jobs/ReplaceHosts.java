@@ -10,7 +10,7 @@ import java.util.TreeSet;
  * Goal: no group has a member on the dead hosts. A dead host that is also listed as a target has restarted with an
  * empty disk, and gets its own replicas back.
  *
- * @param targets empty for all hosts
+ * @param targets the hosts that may receive the new replicas; empty for all hosts
  */
 public record ReplaceHosts(List<NodeId> dead, List<NodeId> targets) implements Goal {
     public ReplaceHosts {

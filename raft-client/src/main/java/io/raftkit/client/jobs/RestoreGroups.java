@@ -50,7 +50,7 @@ public record RestoreGroups(
         }
     }
 
-    /** A copy of this goal that proceeds even if the given hosts do not answer. */
+    /** A copy of this goal with which the job proceeds even if the given hosts do not answer. */
     public RestoreGroups without(Set<NodeId> silent) {
         return new RestoreGroups(backups, members, replicas, isOnlyMissing, silent, upload);
     }

@@ -131,7 +131,10 @@ final class Runner {
                 });
     }
 
-    /** Keeps an otherwise finished job waiting while a group that received a replica has no majority. */
+    /**
+     * Adds a wait to a plan that has no work left, so that the job does not end while a group that received a replica
+     * has no majority.
+     */
     private Plan judged(Survey survey, Plan plan) {
         if (plan.tasks().isEmpty() && plan.waits().isEmpty() && plan.obstacles().isEmpty()) {
             Map<String, Verdict> verdicts = survey.verdicts();

@@ -78,7 +78,10 @@ record SameNameClusters(GroupId name, List<SurveyedGroup> all, UnderReplicatedGr
         checkPlacement(ids(group.configuration().voters(), further), wanted, planner, plan);
     }
 
-    /** Sets aside the replicas of the clusters that this group supersedes, and adds voters. */
+    /**
+     * Plans to quarantine the replicas of the clusters that {@code group} supersedes, and to add {@code further} as
+     * voters.
+     */
     void grow(SurveyedGroup group, List<Endpoint> further, int wanted, Plan plan) {
         NodeId leader = group.leader().orElse(null);
         if (current().size() > 1) {
@@ -100,7 +103,10 @@ record SameNameClusters(GroupId name, List<SurveyedGroup> all, UnderReplicatedGr
         }
     }
 
-    /** Sets aside a host's replica of a cluster that another among {@code all} supersedes. */
+    /**
+     * Plans to quarantine a host's replica of the superseded cluster {@code old}. Warns if that replica has entries
+     * that its successor in {@code all} lacks.
+     */
     static void setAside(SurveyedGroup old, NodeId host, List<SurveyedGroup> all, Plan plan) {
         ReplicaFacts replica = Objects.requireNonNull(old.replicas().get(host));
         String action = "set aside on " + host + " the replica of a superseded cluster, with any writes that the new"

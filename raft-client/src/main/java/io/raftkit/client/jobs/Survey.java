@@ -25,7 +25,10 @@ import java.util.stream.Stream;
  * @param silent the known hosts that have not answered, each with the reason
  */
 public record Survey(SortedMap<NodeId, HostFacts> hosts, SortedMap<NodeId, String> silent) {
-    /** Combines the answers. A host that an answer mentions, but that has not answered itself, counts as silent. */
+    /**
+     * Combines the answers. A host that an answer mentions, but that has not answered itself, is added to
+     * {@code silent}.
+     */
     public static Survey of(Collection<HostFacts> answers, Map<NodeId, String> failures) {
         SortedMap<NodeId, HostFacts> hosts = new TreeMap<>();
         SortedMap<NodeId, String> silent = new TreeMap<>(failures);
@@ -84,7 +87,10 @@ public record Survey(SortedMap<NodeId, HostFacts> hosts, SortedMap<NodeId, Strin
         return owners.size() == 1;
     }
 
-    /** The health verdict of each group that is not superseded, keyed by a label such as {@code group orders}. */
+    /**
+     * The health {@link Verdict} of each cluster that no recovery or restore has superseded, keyed by a label such as
+     * {@code group orders}.
+     */
     public Map<String, Verdict> verdicts() {
         Map<String, Verdict> all = new TreeMap<>();
         for (List<SurveyedGroup> named : groups().stream()

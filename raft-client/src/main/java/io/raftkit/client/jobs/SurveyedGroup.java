@@ -75,7 +75,10 @@ public record SurveyedGroup(GroupId name, ClusterId cluster, SortedMap<NodeId, R
         return groups.stream().anyMatch(other -> other.supersedes(this));
     }
 
-    /** The remedy for clusters of one name, of which none supersedes the others. */
+    /**
+     * Advice for an operator when several clusters have this group name, and none was recovered or restored from the
+     * others.
+     */
     public static String adviceForRivals(String name) {
         return "Each may have writes that the others lack: first save each with 'raftkit backup FILE --group " + name
                 + " --host HOST'. Keep one, and delete each other replica with 'raftkit group remove " + name
@@ -108,7 +111,10 @@ public record SurveyedGroup(GroupId name, ClusterId cluster, SortedMap<NodeId, R
         return replicas.values().stream().map(ReplicaFacts::status).filter(Objects::nonNull);
     }
 
-    /** Whether the host's replica is a healthy spare. Commands must not wait for a spare to become a voter. */
+    /**
+     * Whether the host's replica is a healthy spare: a learner kept in reserve. Jobs and command-line commands must not
+     * wait for it to become a voter.
+     */
     public boolean hasSpareOn(NodeId host) {
         ReplicaFacts replica = replicas.get(host);
         return replica != null && replica.isSpare() && replica.problem().isEmpty();

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The work of a job on one group or host. It can be interrupted at any point.
  *
  * @param subject what it changes, such as "group orders-7"
- * @param action for the operator, such as "move from n1 to n4"
+ * @param action a description for the operator, such as "move from n1 to n4"
  * @param target the host that gets a replica, if another could be chosen after a failure
  * @param work starts the task; must not block
  */

@@ -36,7 +36,7 @@ public final class UnderReplicatedGroups {
                                 .thenCompose(done -> begin.work().apply(hosts)));
     }
 
-    /** The number of voters that a job has planned; 0 if it has finished. */
+    /** The number of voters that an unfinished recovery or restore has planned for the group; 0 if there is none. */
     int wanted(SurveyedGroup group) {
         return marks.getOrDefault(group.name(), Map.of()).values().stream()
                 .filter(mark -> Lineage.supersedes(group.cluster(), mark.parent()))
@@ -45,7 +45,9 @@ public final class UnderReplicatedGroups {
                 .orElse(0);
     }
 
-    /** Deletes the marks after the group's other tasks. */
+    /**
+     * Plans to delete the group's {@code Step.MarkGrowing} markers, after the tasks that are already planned for it.
+     */
     void finish(GroupId name, Plan plan) {
         for (NodeId host : marks.getOrDefault(name, Map.of()).keySet()) {
             plan.add(Task.of(name, "mark as finished", host, new Step.MarkGrowing(name, ClusterId.NONE, 0)));

@@ -72,7 +72,10 @@ public final class ClientAuthorizer implements RiskSource {
                 });
     }
 
-    /** Logs the outcome of an administrative request. All pieces of a backup are logged as one call. */
+    /**
+     * Logs the outcome of an administrative request. Of the requests that transfer one backup, only the first and any
+     * that fail are logged.
+     */
     void answered(String from, String group, Frame request, Frame reply) {
         boolean isFailure = reply.kind() == Kind.FAILURE;
         boolean isLaterPiece = switch (Requests.operation(request).orElseThrow()) {

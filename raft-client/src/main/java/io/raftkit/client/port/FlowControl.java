@@ -17,10 +17,13 @@ import java.util.concurrent.atomic.AtomicLong;
  * {@link FairShare}.
  */
 final class FlowControl {
-    /** {@link Limits#MAX_LOAD} for all groups of a connection. */
+    /** The limit for the bytes of unanswered requests on a connection that several groups share. */
     static final long MAX_SHARED_LOAD = 2 * Limits.MAX_LOAD;
 
-    /** A group without unanswered requests may send one of this size, however much the others hold. */
+    /**
+     * A group without unanswered requests may send a request of up to this size, however many bytes other groups have
+     * pending.
+     */
     private static final int SMALL_REQUEST_BYTES = 4 << 10;
 
     /** While this many bytes of answers are unread, the client gets failures instead of further answers. */

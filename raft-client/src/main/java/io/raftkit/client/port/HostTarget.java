@@ -42,7 +42,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The groups of a host, and the requests that concern the host itself. Thread-safe. */
+/**
+ * The {@link PortTarget} of a host: finds the node of each group, and serves requests to the host itself. Thread-safe.
+ */
 public final class HostTarget implements PortTarget {
 
     /** A peer that has not advertised a client port within this time is assumed to have none, or to be down. */
@@ -61,7 +63,10 @@ public final class HostTarget implements PortTarget {
     private volatile MemberPorts hosts = new MemberPorts(0, List.of(), List.of());
     private @Nullable HostPort own;
 
-    /** The group {@code default} may have standalone nodes as members, which exchange their ports within the group. */
+    /**
+     * The node of the group {@code default} through which this port was advertised. That group may include standalone
+     * nodes, which learn client ports only within the group.
+     */
     private @Nullable RaftNode ofDefault;
 
     public HostTarget(RaftHost host, List<Endpoint> configured, @Nullable TlsOptions tls, boolean isPlainTextAllowed) {
@@ -146,7 +151,10 @@ public final class HostTarget implements PortTarget {
         return true;
     }
 
-    /** This host and the others that it has heard of. Those without an address are expected to name one soon. */
+    /**
+     * The known hosts, including this one, with their client ports. A new peer that has not advertised a port yet is
+     * listed without an address for {@link #NANOS_TO_HEAR}.
+     */
     MemberPorts hosts() {
         return hosts;
     }
@@ -193,7 +201,10 @@ public final class HostTarget implements PortTarget {
         };
     }
 
-    /** Each line of the body is a member or a target. */
+    /**
+     * Parses the request's body, which has one endpoint per line: the members of a group, or the targets of a move or
+     * drain.
+     */
     private static List<Endpoint> endpoints(Frame request) {
         return request.body().toUtf8().lines().map(Endpoint::parse).toList();
     }

@@ -95,7 +95,7 @@ final class PeerPorts implements Function<String, OtherHosts>, AutoCloseable {
         };
     }
 
-    /** A host before 0.4.0 ignores the name, and reports all its groups. */
+    /** Asks a host for a group's members. Filters the reply, because a host before 0.4.0 reports all its groups. */
     private CompletableFuture<List<NodeId>> ask(Key key, NodeId host, GroupId group) {
         Calls calls = connections(key).calls(Frame.HOST);
         Frame request = new Frame(Kind.GROUPS, 0, 0, group.value(), Bytes.EMPTY);

@@ -65,12 +65,12 @@ public final class PortLoop {
         }
     }
 
-    /** Reports changes of the leader and the members. */
+    /** Tells this loop's clients about changes of the leader and the members. */
     public void sendNews() {
         forEachClient(isNewsDue, ServedClient::sendNews);
     }
 
-    /** Applies a change of the accepted tokens. */
+    /** Rechecks each client's token: updates its role, or disconnects it if the token is no longer accepted. */
     public void checkTokens() {
         forEachClient(isCheckDue, ServedClient::checkToken);
     }
@@ -97,7 +97,9 @@ public final class PortLoop {
                 .thenCompose(CompletableFuture::allOf);
     }
 
-    /** The queries and event requests that wait for a node. Blocks. */
+    /**
+     * The number of queries and event requests that a node has yet to answer. Blocks until the loop has counted them.
+     */
     public int pendingRequests() {
         return CompletableFuture.supplyAsync(
                         () -> clients.stream()

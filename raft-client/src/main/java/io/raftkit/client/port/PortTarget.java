@@ -24,10 +24,16 @@ public interface PortTarget extends AutoCloseable {
     /** Makes the port known to the other servers. {@code own} may have a wildcard as its host. */
     void advertise(HostPort own);
 
-    /** Updates the client ports of the other servers, and returns false if the node is not started yet. */
+    /**
+     * Refreshes this server's list of the other servers' client ports, and returns false if the node is not started
+     * yet.
+     */
     boolean refresh();
 
-    /** The members of a node's group; null if the node is not a member, because its view is then stale. */
+    /**
+     * The members of a node's group, with their client ports; null if the node is not a member, because its view is
+     * then stale.
+     */
     @Nullable
     MemberPorts directory(RaftNode node);
 

@@ -20,7 +20,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The differences between the two protocols. The handshake chooses one object for each connection. */
+/**
+ * The server's side of the client protocol, in its two variants: {@link OneGroup} and {@link ManyGroups}. The handshake
+ * chooses one object for each connection.
+ */
 sealed interface Protocol {
     String DEFAULT = GroupId.DEFAULT.value();
 
@@ -34,11 +37,14 @@ sealed interface Protocol {
 
     FlowControl newFlowControl();
 
-    /** The node to which the handshake itself attaches the client. */
+    /**
+     * The node that serves the client without an ATTACH request; null with {@link ManyGroups}, or if the group
+     * {@code default} has no node.
+     */
     @Nullable
     RaftNode firstNode();
 
-    /** Why the handshake fails, given the result of {@link #firstNode}. */
+    /** Why the handshake fails, given the result of {@link #firstNode}; empty if it may succeed. */
     Optional<Refusal> refusal(@Nullable RaftNode first);
 
     String groupOf(Bytes frame) throws ProtocolViolationException;
@@ -53,13 +59,16 @@ sealed interface Protocol {
     /** Writes frames without a flush. */
     void append(Channel channel, String group, List<Frame> frames);
 
-    /** Writes the other hosts if they have changed, and returns whether they have. */
+    /** Writes the list of known hosts if it has changed since it was last written, and returns whether it wrote. */
     boolean appendHosts(Channel channel);
 
-    /** Refuses or ends an attachment. */
+    /**
+     * Tells the client that a group is not, or no longer, served: by a DETACH frame, or with {@link OneGroup}, by
+     * closing the connection.
+     */
     void appendEnd(Channel channel, String group, long attachment, Refusal refusal);
 
-    /** Protocol 1: the connection is the attachment to the group {@code default}. */
+    /** Protocol 1: the connection serves only the group {@code default}, and frames name no group. */
     record OneGroup(PortTarget server) implements Protocol {
         @Override
         public int revision() {
@@ -121,7 +130,7 @@ sealed interface Protocol {
         }
     }
 
-    /** Protocol 2: each frame names its group, and the client attaches itself to each. */
+    /** Protocol 2: each frame names its group, and the client sends ATTACH for each group that it uses. */
     final class ManyGroups implements Protocol {
         private final HostTarget host;
         private @Nullable MemberPorts reportedHosts;

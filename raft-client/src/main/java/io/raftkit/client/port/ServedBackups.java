@@ -17,9 +17,10 @@ import java.util.function.Consumer;
 /**
  * The backups that one client is reading. Runs on the loop of its connection.
  *
- * <p>Their requests are of the kind {@link Kind#SNAPSHOT}, with a text of {@link Requests} and a {@code value} that
- * identifies the backup. A server of an earlier release would close the connection on an unknown frame kind. With this
- * encoding, it ignores the text and sends an empty answer, from which the client can tell that the server is too old.
+ * <p>Their requests are of the kind {@link Kind#SNAPSHOT}, with a text such as {@link Requests#BEGIN_BACKUP} and a
+ * {@code value} that identifies the backup. A server of an earlier release would close the connection on an unknown
+ * frame kind. With this encoding, it ignores the text and sends an empty answer, from which the client can tell that
+ * the server is too old.
  */
 final class ServedBackups {
 
@@ -33,7 +34,7 @@ final class ServedBackups {
         return Requests.operation(request).orElse(null) == Operation.BACKUP;
     }
 
-    /** Answers a request of an administrator. */
+    /** Serves a request to begin, continue or end a backup, and passes the reply to {@code target}. */
     void serve(ServedGroup group, Frame request, Consumer<Frame> target) {
         long number = request.number();
         var unused = piece(group, request.text(), request.value())
@@ -63,7 +64,7 @@ final class ServedBackups {
         return sender.next();
     }
 
-    /** Releases the backups of a group whose attachment has ended. */
+    /** Releases the backups of a group that this connection no longer serves. */
     void close(ServedGroup group) {
         open.values().stream()
                 .filter(backup -> backup.group().equals(group))

@@ -46,7 +46,10 @@ import org.jspecify.annotations.Nullable;
 final class ServedClient extends ChannelInboundHandlerAdapter {
     private static final int OVERHEAD_BYTES = 128;
 
-    /** A reply that waits to be sent. {@code from} is null if the request was not passed to any group's node. */
+    /**
+     * A reply that waits to be sent. {@code from} is null if the request was for the host itself, or for a group to
+     * which the client was not attached.
+     */
     record Reply(
             ServedClient client, String group, @Nullable ServedGroup from, Frame frame, int load) {}
 
@@ -83,7 +86,10 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
     /** Whether the client's protocol revision accepts unsolicited frames, such as leader and membership updates. */
     private boolean takesNews;
 
-    /** Whether bytes have arrived since the last frame to the client. */
+    /**
+     * Whether bytes have arrived since replies were last sent or {@link #sendNews} last ran, so that a keep-alive is
+     * due.
+     */
     private boolean isReplyDue;
 
     /** {@code replies} is called on any thread, and leads to {@link #collect} and {@link #sendReplies} on the loop. */
@@ -225,12 +231,12 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** The queries and event requests that wait for a node. */
+    /** The number of this client's queries and event requests that a node has yet to answer. */
     int pendingRequests() {
         return groups.values().stream().mapToInt(ServedGroup::pendingRequests).sum();
     }
 
-    /** Applies a change of the accepted tokens. */
+    /** Rechecks the client's token: updates its role, or disconnects it if the token is no longer accepted. */
     void checkToken() {
         if (isWelcome) {
             role = authorizer.roleOf(token);
@@ -241,7 +247,10 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Refuses further requests. The future completes when the earlier ones are answered, or the client is gone. */
+    /**
+     * Fails the pending event requests, because the port is stopping. The future completes when all requests are
+     * answered, or the client is gone.
+     */
     CompletableFuture<Void> drain() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         drained = done;
@@ -330,7 +339,8 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Writes a group's updates, then its replies, then a detach if one is due. Returns whether anything was written.
+     * Writes a group's leader and membership updates, then its replies, then a detach if one is due. Returns whether
+     * anything was written.
      */
     private boolean appendNews(ServedGroup group, List<Frame> answers) {
         group.refresh(turn);
