@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The groups whose leaders treat this host as a member, although it has no replica of them. A host that has lost its
- * disk has no nodes left, so the leaders' messages are the only evidence of the loss. Thread-safe.
+ * disk has no replicas left, so the leaders' messages are the only evidence of the loss. Thread-safe.
  */
 public final class MissingReplicas implements SharedTransport.Listener, Replicas.Observer, RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger(MissingReplicas.class);
@@ -57,7 +57,10 @@ public final class MissingReplicas implements SharedTransport.Listener, Replicas
         this.warnedAt = clock.nanoTime() - timeouts(TIMEOUTS_BETWEEN_WARNINGS);
     }
 
-    /** Considers only messages from leaders, because a leftover replica of a deleted group requests votes forever. */
+    /**
+     * Counts a group as missing only after a message from its leader, because a leftover replica of a deleted group
+     * requests votes forever. A {@code GroupGone} from that leader clears that state.
+     */
     @Override
     public synchronized void dropped(NodeId from, GroupId group, Message message) {
         boolean isOfLeader = message instanceof Message.AppendEntries || message instanceof QuietMessage.Mark;

@@ -11,7 +11,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Closes many nodes, so that their waits for a handover or for a blocked state machine do not add up. */
+/**
+ * Closes many nodes in parallel, so that their waits for a leadership transfer or for a blocked state machine do not
+ * add up.
+ */
 final class ParallelClosing {
     private static final Duration MAX_CLOSING_TIME = Duration.ofMinutes(5);
     private static final int MAX_THREADS = 64;
@@ -44,7 +47,7 @@ final class ParallelClosing {
         for (int thread = 1; thread < Math.min(MAX_THREADS, nodes.size()); thread++) {
             loop.executeApart(closing::work);
         }
-        closing.work(); // the caller works too, because it cannot wait for workers in virtual time
+        closing.work(); // the caller works too, because in a simulation it cannot wait for workers
         loops.await(closing.allClosed, MAX_CLOSING_TIME);
         closing.throwFailure();
     }

@@ -59,7 +59,8 @@ final class ReplicaOpener {
     }
 
     /**
-     * Checks the stored replica against the plan, and decides how the node finds its group.
+     * Checks the stored replica against the plan, and returns the members with which the node bootstraps or joins its
+     * group. First fills the stores, if the plan has a {@link GroupPlan.Filling}.
      *
      * @param isRequested whether this start was requested, and is not part of the host's start
      */
@@ -160,7 +161,10 @@ final class ReplicaOpener {
         return StateDamage.open(() -> open(of.stateMachine(), () -> directory().state(group, incarnation)));
     }
 
-    /** The host closes only a state machine that it has opened. */
+    /**
+     * Returns what the host must close: the state machine if the host has opened it in a directory and it is closeable,
+     * otherwise a no-op.
+     */
     static AutoCloseable owned(GroupPlan of, StateMachine machine) {
         return of.stateMachine() instanceof GroupPlan.InDirectory && machine instanceof AutoCloseable closeable
                 ? closeable

@@ -80,7 +80,7 @@ public final class Replicas implements AutoCloseable {
         observers.add(observer);
     }
 
-    /** Recovers the log and listens; starts no group. */
+    /** Recovers the shared log and listens for connections; starts no group. */
     public void open(DiskListener listener) {
         HostDirectory directory = ports.directory();
         if (directory != null) {
@@ -143,7 +143,7 @@ public final class Replicas implements AutoCloseable {
         return stored.containsKey(group);
     }
 
-    /** How many more replicas the limit of groups allows. */
+    /** How many more replicas {@code HostLimits.maxGroups} allows. */
     public synchronized int room() {
         return Math.max(0, settings.limits().maxGroups() - stored.size() - beingCreated);
     }
@@ -297,7 +297,8 @@ public final class Replicas implements AutoCloseable {
     }
 
     /**
-     * Removes a replica, unless its node was closed: the group may have been created again since.
+     * Closes a replica's node and removes the replica. Throws if the node was closed before, because the group may have
+     * been created again since.
      *
      * @param veto runs before and after the node is closed; throws to keep the replica
      */

@@ -48,7 +48,7 @@ public final class SharedPorts implements AutoCloseable, RiskSource {
                 settings.newRandom().nextLong());
     }
 
-    /** Recovers the log, and returns its incarnation. */
+    /** Recovers the log that all groups share, and returns the host's {@link Incarnation}. */
     Incarnation recover(DiskListener listener) {
         return log.recover(
                 new SharedLog.Context(settings.deployment(), settings.id(), disk, listener, settings.newRandom()));

@@ -25,8 +25,8 @@ public final class StoredClusters implements Replicas.Observer {
     }
 
     /**
-     * Returns the cluster id, or {@link ClusterId#NONE} if the replica has not run since the host started and its log
-     * has no configuration.
+     * Returns the cluster id, or {@link ClusterId#NONE} if the replica has not been closed since the host started and
+     * {@link #read} has found no configuration in its log.
      */
     public ClusterId of(GroupId group) {
         return clusters.getOrDefault(group, ClusterId.NONE);

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * @param className one of its classes, which is never loaded
  */
 record Jar(String artifact, String className) {
-    /** The artifact with its version, or else with the place where its classes are. */
+    /** The artifact with its version, or else with the URL of its classes; "no" and its name if it is missing. */
     String describe() {
         String file = className.replace('.', '/') + ".class";
         ClassLoader loader = Jar.class.getClassLoader();

@@ -23,7 +23,8 @@ public final class AbsentMachine {
     private static final int NO_COMMAND = -1;
 
     /**
-     * A missed entry: a command without its prefix or, if {@code command} is null, the end of the context's session.
+     * A missed entry: a command without its {@link MachinePrefix} or, if {@code command} is null, the end of the
+     * context's session.
      */
     public record Missed(ApplyContext context, @Nullable Bytes command) {
         private static final int OVERHEAD_BYTES = 128;
@@ -78,7 +79,9 @@ public final class AbsentMachine {
         }
     }
 
-    /** The application version in effect when the state was captured. */
+    /**
+     * The application version in effect when the state was captured or, without a state, at the first missed command.
+     */
     private final int version;
 
     private final List<Missed> missed = new ArrayList<>();
@@ -136,7 +139,9 @@ public final class AbsentMachine {
         state = chunks;
     }
 
-    /** Restores the state under the version that wrote it, which may be earlier than that of the snapshot. */
+    /**
+     * Restores the state under the application version that wrote it, which may be earlier than that of the snapshot.
+     */
     void restore(StateMachine machine, InputStream source) throws IOException {
         SnapshotScope scope = SnapshotScope.current();
         if (scope == null) {

@@ -26,10 +26,13 @@ import org.slf4j.LoggerFactory;
  * The state machines that the log or a snapshot has, and this server lacks. The server must not fail because of them,
  * because earlier releases removed a state machine by leaving it out. Instead, the server carries their states and
  * missed entries from snapshot to snapshot, and a server that has the state machine applies those entries when it
- * restores such a snapshot. On the apply loop.
+ * restores such a snapshot. Used on the apply loop.
  */
 public final class AbsentMachines implements RiskSource {
-    /** The part of a snapshot with the missed entries. Earlier releases drop it, like any unknown part. */
+    /**
+     * The name of the snapshot part that holds the entries which absent state machines have missed. Earlier releases
+     * drop it, like any unknown part.
+     */
     public static final MachinePrefix MISSED = MachinePrefix.of("io.raftkit.missed");
 
     private static final Logger LOG = LoggerFactory.getLogger(AbsentMachines.class);
@@ -54,7 +57,7 @@ public final class AbsentMachines implements RiskSource {
         return parts.isEmpty();
     }
 
-    /** Whether a state machine is known to be absent, or removed. */
+    /** Whether this state machine is tracked as absent, or was declared with {@code StateMachines.removed}. */
     public boolean knows(MachinePrefix address) {
         return parts.containsKey(address) || isRemoved.test(address);
     }
@@ -148,7 +151,7 @@ public final class AbsentMachines implements RiskSource {
         }
     }
 
-    /** Keeps the state of a state machine that this server lacks, unless that is removed. */
+    /** Keeps the state of a state machine that this server lacks, unless it was declared as removed. */
     public void keep(MachinePrefix address, InputStream state) throws IOException {
         if (isRemoved.test(address)) {
             LOG.warn("the snapshot has a state machine {}, which is removed: its state is dropped", address.name());

@@ -109,7 +109,7 @@ public final class Blocks {
             return next;
         }
 
-        /** The rest of the current block, or the next one: 0 only at the end. */
+        /** The number of bytes left in the current block or, if none are, in the next block: 0 only at the end. */
         @Override
         public int available() throws IOException {
             if (left == 0 && !isAtEnd) {

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Separates the events of several state machines. A node stores each event behind the {@link MachinePrefix} of its
- * state machine, and uses a different mark for the first state machine. Subscribers get the events of one state
- * machine, without the prefix:
+ * state machine, and uses a different magic number (mark) in the prefix of the first state machine. Subscribers get the
+ * events of one state machine, without the prefix:
  *
  * <pre>
  *   kept                   events()   machine("a").events()   machine("b").events()
@@ -33,7 +33,7 @@ public final class Events {
         return Bytes.wrap(event);
     }
 
-    /** The number of bytes in front of the content of an event. */
+    /** The length of all {@link MachinePrefix} headers in front of an event's content, in bytes. */
     public static int lengthOfAddress(Bytes event) {
         int at = 0;
         while (endOfEitherHeader(event, at) > at) {
@@ -42,7 +42,7 @@ public final class Events {
         return at;
     }
 
-    /** The content of an event of the first or only state machine; null if it is another one's. */
+    /** The content of an event of the first or only state machine; null for an event of any other state machine. */
     static @Nullable Bytes withoutName(Bytes event) {
         int at = 0;
         while (MachinePrefix.endOfHeader(event, at, MARK_OF_FIRST) > at) { // StateMachines may be nested
@@ -52,7 +52,7 @@ public final class Events {
         return MachinePrefix.in(content) == null ? content : null;
     }
 
-    /** The content of an event of the state machine with this prefix; null if it is another one's. */
+    /** The content of an event of the state machine with this prefix; null for an event of any other state machine. */
     static @Nullable Bytes at(MachinePrefix address, Bytes event) {
         int length = address.header().length();
         boolean isOwn = event.length() >= length
@@ -60,7 +60,10 @@ public final class Events {
         return isOwn ? withoutName(event.slice(length)) : null;
     }
 
-    /** Events as clients of earlier releases expect them, which know only {@link MachinePrefix#MARK}. */
+    /**
+     * Rewrites the events' prefixes to begin with {@link MachinePrefix#MARK}, the only magic number that clients of
+     * earlier releases know.
+     */
     public static List<Published> withPlainMarks(List<Published> published) {
         return published.stream()
                 .map(each -> new Published(

@@ -70,7 +70,7 @@ record MachineClass(Set<String> optional, Set<String> inherited, Set<String> ove
                 && PACKAGES.contains(type.getPackageName());
     }
 
-    /** The state machines, typed or not, in the accessible fields of an object. */
+    /** The state machines, typed or not, in an object's accessible instance fields of a state machine type. */
     static List<Object> machinesInFieldsOf(Object layer) {
         List<Object> values = new ArrayList<>();
         try {

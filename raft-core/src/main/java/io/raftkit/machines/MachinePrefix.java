@@ -30,7 +30,10 @@ public record MachinePrefix(Bytes header) {
     private static final byte REFUSED = 0;
     private static final byte APPLIED = 1;
 
-    /** The answer of a member without the state machine. Earlier clients take it for a refusal, and show its text. */
+    /**
+     * The result of a command on a member that lacks its state machine, while other members apply it. Earlier clients
+     * take it for a refusal, and show its text.
+     */
     public static final Bytes LOST =
             refused("the command was applied, but its result is lost: the leader lacked the state machine");
 
@@ -73,7 +76,9 @@ public record MachinePrefix(Bytes header) {
         return length == 0 ? null : new MachinePrefix(message.slice(0, length));
     }
 
-    /** The end of the header with this mark that begins at {@code at}; {@code at} if there is none. */
+    /**
+     * The end of the header with the magic number {@code mark} that begins at {@code at}; {@code at} if there is none.
+     */
     static int endOfHeader(Bytes message, int at, long mark) {
         if (message.length() - at < NAME || message.longAt(at) != mark) {
             return at;

@@ -42,7 +42,7 @@ public final class MachineStack implements RiskSource {
             Map.entry(WRAPPED, "the node cannot check the schemas, names or stored data behind the wrapper"));
 
     /**
-     * One object of the application.
+     * One state machine object of the application: a wrapper, or a wrapped state machine.
      *
      * @param declared its result of {@code wrappedStateMachines()}
      * @param inner the layers directly inside it, declared or hidden
@@ -67,9 +67,10 @@ public final class MachineStack implements RiskSource {
     }
 
     /**
-     * Finds the layers. Calls only {@link StateMachine#wrappedStateMachines}.
+     * Finds all state machines that {@code outermost} wraps. Of their methods, calls only
+     * {@link StateMachine#wrappedStateMachines}.
      *
-     * @throws IllegalArgumentException if an object is declared twice
+     * @throws IllegalArgumentException if that method leads to the same object twice
      */
     public static MachineStack of(StateMachine outermost) {
         return new MachineStack(outermost);
@@ -111,7 +112,10 @@ public final class MachineStack implements RiskSource {
         return Objects.requireNonNull(byMachine.get(machine)).declared();
     }
 
-    /** The declared layers of a type; each wrapper comes before its content. */
+    /**
+     * The objects of this type among the outermost state machine and all that {@code wrappedStateMachines()} leads to.
+     * Each wrapper comes before its content.
+     */
     public <T> List<T> layers(Class<T> type) {
         return declared.stream()
                 .map(Layer::machine)
@@ -120,7 +124,7 @@ public final class MachineStack implements RiskSource {
                 .toList();
     }
 
-    /** The parts of each declared {@code StateMachines}. */
+    /** The named state machines of each {@code StateMachines} among the {@link #layers}. */
     public List<NamedMachines> named() {
         return declared.stream()
                 .map(Layer::declared)
@@ -129,18 +133,23 @@ public final class MachineStack implements RiskSource {
                 .toList();
     }
 
-    /** Whether a layer declares several state machines, of which a snapshot may lack some. */
+    /** Whether one of the {@link #layers} wraps several state machines, of which a snapshot may lack some. */
     public boolean hasSeveralParts() {
         return declared.stream().anyMatch(layer -> layer.declared().size() > 1);
     }
 
-    /** Whether a layer declares no wrapped state machines, although it could have some. */
+    /**
+     * Whether a {@link StateMachine} among the {@link #layers} reports no wrapped state machines, and so may hide some.
+     */
     public boolean mayHideLayers() {
         return layers(StateMachine.class).stream()
                 .anyMatch(machine -> declaredBy(machine).isEmpty());
     }
 
-    /** The layers that know their schemas, in or below a declared layer. */
+    /**
+     * The outermost {@link SchemaProvider}s in or below {@code machine} that have a command or state type.
+     * {@code machine} must be one of the {@link #layers}.
+     */
     public List<SchemaProvider> schemasIn(Object machine) {
         return outermostIn(machine, SchemaProvider.class)
                 .filter(MachineStack::hasSchema)
@@ -152,7 +161,7 @@ public final class MachineStack implements RiskSource {
                 && types.commandType().or(types::stateType).isPresent();
     }
 
-    /** The verifier of the state's files. Only one layer can have files. */
+    /** The verifier of the state's files. Only one of the {@link #layers} can have files. */
     public Verifier verifier() {
         return outermostIn(outermost, Verifiable.class)
                 .map(Verifiable::verifier)
@@ -167,7 +176,10 @@ public final class MachineStack implements RiskSource {
                 : declaredBy(machine).stream().flatMap(inner -> outermostIn(inner, type));
     }
 
-    /** The timers of each state machine by its path of names, which is empty if there are no names. */
+    /**
+     * The timers of each state machine by its name. Nested names are joined as in {@code "a > b"}; a state machine
+     * without a name has the key {@code ""}.
+     */
     public Map<String, TimerSource<Bytes>> timers() {
         return timersOf(outermost);
     }
@@ -186,7 +198,7 @@ public final class MachineStack implements RiskSource {
         return timers;
     }
 
-    /** The risks that the layers report, including hidden layers. */
+    /** The risks that the state machines report, including wrapped ones that only reflection has found. */
     @Override
     public List<Risk> risks() {
         return Stream.<Object>concat(

@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One of several {@code StateMachines}. Any state machine but the first may be missing from a snapshot, and must be
- * reset when that snapshot is restored. State machines have no reset method, so its initial state is captured before
- * its first change.
+ * reset when that snapshot is restored. State machines have no reset method, so the initial state is captured before
+ * the first change.
  */
 public final class NamedMachine implements RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger(NamedMachine.class);
@@ -56,7 +56,7 @@ public final class NamedMachine implements RiskSource {
         return new NamedMachine(address, machine, 0, true);
     }
 
-    /** A further state machine, which is active from the application version {@code since} on. */
+    /** A state machine other than the first, which is active from the application version {@code since} on. */
     public static NamedMachine further(MachinePrefix address, StateMachine machine, int since) {
         return new NamedMachine(address, machine, since, false);
     }
@@ -79,7 +79,10 @@ public final class NamedMachine implements RiskSource {
         return machine;
     }
 
-    /** The state machine, for a call that may change it. */
+    /**
+     * The state machine, for a call that may change it. Captures the initial state beforehand if {@link #reset} may
+     * need it.
+     */
     public StateMachine toChange() {
         if (!isChanged && !isFirst && initial == null) {
             SnapshotScope.outside(() -> {
@@ -96,15 +99,17 @@ public final class NamedMachine implements RiskSource {
         return context.applicationVersion() >= since;
     }
 
-    /** The context of an entry for this state machine, which puts the prefix on its events. */
+    /**
+     * The context of an entry for this state machine, which puts its {@link MachinePrefix} on the events it publishes.
+     */
     public ApplyContext contextOf(ApplyContext context) {
         return context.withPublisher(
                 event -> context.publish(isFirst ? Events.ofFirst(address, event) : address.on(event)));
     }
 
     /**
-     * Adds the prefix to timer commands. Commands of the first state machine get no prefix, so that members with a
-     * plain state machine can apply them.
+     * Adds the {@link MachinePrefix} to timer commands. Commands of the first state machine get none unless they
+     * already begin with a prefix, so that members with a plain state machine can apply them.
      */
     public TimerSource<Bytes> addressed(TimerSource<Bytes> timers) {
         UnaryOperator<Bytes> addressing =
@@ -133,7 +138,7 @@ public final class NamedMachine implements RiskSource {
         }
     }
 
-    /** Returns the state machine to its initial state. */
+    /** Returns a changed state machine to its initial state, or reports a risk if that state was not captured. */
     public void reset() throws IOException {
         if (isChanged && initial != null) {
             InputStream state = initial.asInputStream();

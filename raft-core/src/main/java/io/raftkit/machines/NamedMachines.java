@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The state machines that {@code StateMachines} wraps. A node finds this list among the layers of its application. */
+/** The state machines that {@code StateMachines} wraps. A node finds this list through {@link MachineStack}. */
 public final class NamedMachines extends AbstractList<StateMachine> implements RiskSource {
     private final StateMachine owner;
     private final List<NamedMachine> parts;

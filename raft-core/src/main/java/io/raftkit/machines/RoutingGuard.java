@@ -47,7 +47,7 @@ public final class RoutingGuard implements RiskSource {
     /**
      * Creates the guard for a node's state machine.
      *
-     * @param visible the parts of each {@code StateMachines} that it reports to wrap
+     * @param visible the named state machines of each {@code StateMachines} that it is, or reports to wrap
      * @param mayHide whether it has a layer that could wrap others without reporting them
      */
     public RoutingGuard(StateMachine machine, List<NamedMachines> visible, boolean mayHide) {
@@ -99,7 +99,10 @@ public final class RoutingGuard implements RiskSource {
         }
     }
 
-    /** Whether a member may lack the state machine with this prefix. False if a wrapper hides the names. */
+    /**
+     * Whether a member may lack the state machine with this prefix: it is unknown here, or not active in this
+     * application version. False if no {@code StateMachines} is visible.
+     */
     public boolean mayBeMissing(MachinePrefix address, int applicationVersion) {
         return !visible.isEmpty() && visible.stream().noneMatch(parts -> parts.hasInForce(address, applicationVersion));
     }

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <p>You can restart a server on the same instance: after {@link #close}, {@link #recover} finds the same incarnation
  * and all entries. When the process ends, the log and the server's identity are lost.
  *
- * <p>Writes complete in a task on {@link LogStore.Context#disk}: later than the call, as with a disk, and in virtual
- * time always at the same time. Only {@link #compact} limits the size of the log, so take snapshots.
+ * <p>Writes complete in a task on {@link LogStore.Context#disk}: later than the call, as with a disk, and at a
+ * reproducible time in a simulation. Only {@link #compact} limits the size of the log, so take snapshots.
  */
 public final class MemoryLogStore implements LogStore {
     private final Incarnation incarnation;

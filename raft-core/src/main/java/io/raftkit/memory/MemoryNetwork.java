@@ -88,7 +88,7 @@ public final class MemoryNetwork {
         }
     }
 
-    /** Tells the other servers that this one has stopped, after all its messages. */
+    /** Tells the connected servers that {@code stopped} has stopped. They learn it after all its messages. */
     private void reportStopped(NodeId stopped) {
         for (Port other : List.copyOf(listening.values())) {
             Runnable event = () -> {

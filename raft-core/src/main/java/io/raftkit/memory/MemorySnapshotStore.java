@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * <p>You can restart a server on the same instance: {@link #close} discards a snapshot that is being written, and keeps
  * those that are committed or partly received.
  *
- * <p>The store is not {@linkplain #isDurable durable}: a node with a durable log does not compact the log after a
- * snapshot.
+ * <p>Unless it is {@link #treatedAsDurable}, the store is not {@linkplain #isDurable durable}: a node with a durable
+ * log does not compact the log after a snapshot.
  */
 public final class MemorySnapshotStore implements SnapshotStore, CheckpointStore {
     private static final int MAX_SNAPSHOTS = 2;

@@ -27,22 +27,23 @@ import java.util.stream.Stream;
  *
  * <p>Encoded form, big-endian: version byte 2; cluster id (two longs); lease in milliseconds (int); number of members
  * and number of outgoing voters (shorts); for each of both its id and address (short length, UTF-8), incarnation (two
- * longs), suffrage and priority (bytes). If there are levels, they follow (two ints), and the version byte is 3, or
- * from feature level 2 on, 4.
+ * longs), suffrage and priority (bytes). Unless the {@link Levels} are {@link Levels#NONE}, they follow (two ints), and
+ * the version byte is 3, or from feature level 2 on, 4.
  *
  * @param clusterId tells this cluster from others with the same member names
  * @param members sorted by id, without duplicates
- * @param outgoing in a joint configuration, the voters that are replaced; else empty
+ * @param outgoing in a joint configuration, all voters of the old configuration; else empty
  * @param leaseMillis how long a member that has heard from its leader votes for no other server, in milliseconds. The
  *     leader may then answer reads without a round of heartbeats. 0 disables lease reads (diss. 6.4.1)
- * @param levels the levels that all members support
+ * @param levels the cluster's active feature level and application version, which all members support
  */
 public record Configuration(
         ClusterId clusterId, List<Member> members, List<Member> outgoing, int leaseMillis, Levels levels) {
     private static final byte VERSION = 2;
 
     /**
-     * The format with the levels appended. Servers that predate levels reject it, which keeps them out of the cluster.
+     * The format with the {@link Levels} appended. Servers that predate feature levels reject it, which keeps them out
+     * of the cluster.
      */
     private static final byte VERSION_WITH_LEVELS = 3;
 
@@ -66,12 +67,12 @@ public record Configuration(
         }
     }
 
-    /** A configuration without levels. */
+    /** A configuration with no feature level or application version ({@link Levels#NONE}). */
     public Configuration(ClusterId clusterId, List<Member> members, List<Member> outgoing, int leaseMillis) {
         this(clusterId, members, outgoing, leaseMillis, Levels.NONE);
     }
 
-    /** A configuration without a lease that is not joint. */
+    /** A configuration that is not joint, has lease reads disabled, and has {@link Levels#NONE}. */
     public Configuration(ClusterId clusterId, List<Member> members) {
         this(clusterId, members, List.of(), 0);
     }
@@ -151,7 +152,8 @@ public record Configuration(
     }
 
     /**
-     * Whether a server with this id and incarnation is a member or an outgoing voter, as far as incarnations are known.
+     * Whether a server with this id and incarnation is a member or an outgoing voter. A member recorded with
+     * {@link Incarnation#UNKNOWN} matches any incarnation.
      */
     public boolean isOf(NodeId id, Incarnation incarnation) {
         return isAny(id, member -> member.isOf(incarnation));
@@ -162,7 +164,7 @@ public record Configuration(
         return isAny(id, Member::isVoter);
     }
 
-    /** Whether the server is a voter, new or outgoing, with this incarnation. */
+    /** Whether the server is a voter, new or outgoing, recorded with this incarnation or with an unknown one. */
     public boolean isVoter(NodeId id, Incarnation incarnation) {
         return isAny(id, member -> member.isVoter() && member.isOf(incarnation));
     }
@@ -226,12 +228,12 @@ public record Configuration(
         return new Configuration(clusterId, others, outgoing, leaseMillis, levels);
     }
 
-    /** This configuration with other levels. */
+    /** This configuration with another feature level and application version. */
     public Configuration with(Levels others) {
         return new Configuration(clusterId, members, outgoing, leaseMillis, others);
     }
 
-    /** This configuration with another lease. */
+    /** This configuration with another {@link #leaseMillis()}. */
     public Configuration withLeaseMillis(int millis) {
         return new Configuration(clusterId, members, outgoing, millis, levels);
     }
@@ -308,7 +310,7 @@ public record Configuration(
     /**
      * Decodes the result of {@link #encode}.
      *
-     * @throws IllegalArgumentException if the bytes are not a configuration, or have another version
+     * @throws IllegalArgumentException if the bytes are not a configuration, or have an unknown format version
      */
     public static Configuration decode(Bytes encoded) {
         ByteBuffer source = encoded.asByteBuffer();

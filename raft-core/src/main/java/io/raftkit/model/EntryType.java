@@ -8,7 +8,7 @@ public enum EntryType {
     COMMAND(2),
     /** A {@link Configuration}, active as soon as it is appended. */
     CONFIGURATION(3),
-    /** A request of a session, with a command or without. Only in clusters with {@link Levels#SESSIONS}. */
+    /** A request of a client session, with a command or without. Only from feature level {@link Levels#SESSIONS} on. */
     SESSION(4);
 
     private final byte code;

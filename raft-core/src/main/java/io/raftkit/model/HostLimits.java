@@ -82,43 +82,43 @@ public record HostLimits(
 
         private Builder() {}
 
-        /** Default 10,000. */
+        /** See {@link HostLimits#maxGroups()}; default 10,000. */
         public Builder maxGroups(int value) {
             maxGroups = value;
             return this;
         }
 
-        /** Default 256 MiB; at least 64 KiB. */
+        /** See {@link HostLimits#memoryBytes()}; default 256 MiB; at least 64 KiB. */
         public Builder memoryBytes(long value) {
             memoryBytes = value;
             return this;
         }
 
-        /** Default 64 MiB; at least 8 KiB. */
+        /** See {@link HostLimits#maxInFlightBytes()}; default 64 MiB; at least 8 KiB. */
         public Builder maxInFlightBytes(long value) {
             maxInFlightBytes = value;
             return this;
         }
 
-        /** Default 2. */
+        /** See {@link HostLimits#maxSnapshots()}; default 2. */
         public Builder maxSnapshots(int value) {
             maxSnapshots = value;
             return this;
         }
 
-        /** Default unlimited. */
+        /** See {@link HostLimits#snapshotBytesPerSecond()}; default unlimited. */
         public Builder snapshotBytesPerSecond(long value) {
             snapshotBytesPerSecond = value;
             return this;
         }
 
-        /** Default the number of processors, but from 2 to 8. */
+        /** See {@link HostLimits#threads()}; default the number of processors, but from 2 to 8. */
         public Builder threads(int value) {
             threads = value;
             return this;
         }
 
-        /** Default 256. */
+        /** See {@link HostLimits#maxThreads()}; default 256. */
         public Builder maxThreads(int value) {
             maxThreads = value;
             return this;
@@ -127,7 +127,7 @@ public record HostLimits(
         /**
          * The limits.
          *
-         * @throws IllegalArgumentException if one is out of its range
+         * @throws IllegalArgumentException if a limit is out of its range
          */
         public HostLimits build() {
             return new HostLimits(

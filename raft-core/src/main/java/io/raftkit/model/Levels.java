@@ -1,33 +1,39 @@
 package io.raftkit.model;
 
 /**
- * The feature and application versions that every member of a cluster supports. Part of the {@link Configuration}, so
- * all servers change it at the same entry. Neither number ever decreases: entries and snapshots written since then need
- * it.
+ * The feature level (the version of RaftKit's own rules) and the application version that every member of a cluster
+ * supports. Part of the {@link Configuration}, so all servers change it at the same entry. Neither number ever
+ * decreases: entries and snapshots written since then need it.
  *
  * @param features 0 to {@link #NEWEST}; each level includes those below it
  * @param application the lowest version that the applications on all members have declared
  */
 public record Levels(int features, int application) {
-    /** Sessions: the log has entries of the type {@link EntryType#SESSION}, and snapshots begin with the sessions. */
+    /**
+     * The feature level from which the log has entries of the type {@link EntryType#SESSION}, and snapshots begin with
+     * the sessions.
+     */
     public static final int SESSIONS = 1;
 
     /**
-     * Entries are applied by revised rules, for instance those for typed commands and for state machines that share a
-     * log. Earlier entries keep the effect that they had. Activated as soon as all members support it.
+     * The feature level from which entries are applied by revised rules, for instance those for typed commands and for
+     * state machines that share a log. Earlier entries keep the effect that they had. Activated as soon as all members
+     * support it.
      */
     public static final int REVISED_RULES = 2;
 
     /**
-     * The cluster records the schemas of its commands and state, and applies entries by the rules of RaftKit 0.4.0.
-     * Activated as soon as all members support it.
+     * The feature level from which the cluster records the schemas of its commands and state, and applies entries by
+     * the rules of RaftKit 0.4.0. Activated as soon as all members support it.
      */
     public static final int SHAPES = 3;
 
-    /** The features that this version of RaftKit has. */
+    /** The highest feature level that this version of RaftKit supports. */
     public static final int NEWEST = SHAPES;
 
-    /** The levels of the first entry of a cluster, and of servers that do not know levels. */
+    /**
+     * Feature level 0 and application version 0: those of a cluster's first entry, and of servers that predate both.
+     */
     public static final Levels NONE = new Levels(0, 0);
 
     public Levels {

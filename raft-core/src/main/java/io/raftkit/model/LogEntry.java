@@ -146,10 +146,10 @@ public final class LogEntry {
     }
 
     /**
-     * The length of a record, checked, by its header of {@value #HEADER_BYTES} bytes.
+     * Reads a record's length from its header of {@value #HEADER_BYTES} bytes, and validates it.
      *
      * @param room the available bytes, header included
-     * @throws CorruptRecordException if no record can have this length
+     * @throws CorruptRecordException if the length is less than a header or more than {@code room}
      */
     public static int checkedLength(byte[] header, int room) throws CorruptRecordException {
         int length = Bytes.intAt(header, 0);
@@ -190,7 +190,7 @@ public final class LogEntry {
         return timestamp;
     }
 
-    /** The command or configuration. */
+    /** The command, session request or encoded configuration, depending on {@link #type()}. */
     public Bytes payload() {
         return payload;
     }

@@ -49,7 +49,7 @@ public record Member(NodeId id, String address, Incarnation incarnation, Suffrag
         return incarnation.equals(other) || incarnation.equals(Incarnation.UNKNOWN);
     }
 
-    /** This member with another suffrage. */
+    /** This member with another {@link Suffrage}: voter, learner or observer. */
     public Member with(Suffrage other) {
         return new Member(id, address, incarnation, other, priority);
     }

@@ -27,7 +27,7 @@ public record NodeGauges(
         List<ReplicaDifference> differences,
         Optional<Instant> certificateExpiry,
         boolean isQuiet) {
-    /** The gauges of a node that is not quiet. */
+    /** The gauges of a node whose group is not idle: {@link #isQuiet()} is false. */
     public NodeGauges(
             List<Follower> followers,
             List<Queue> queues,
@@ -50,7 +50,7 @@ public record NodeGauges(
         this(followers, queues, peers, sessions, isDiskFull, differences, Optional.empty());
     }
 
-    /** The gauges of a node that knows of no difference. */
+    /** The gauges of a node that knows of no {@link ReplicaDifference}. */
     public NodeGauges(
             List<Follower> followers, List<Queue> queues, List<Peer> peers, int sessions, boolean isDiskFull) {
         this(followers, queues, peers, sessions, isDiskFull, List.of());

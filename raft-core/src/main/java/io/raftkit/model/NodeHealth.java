@@ -37,9 +37,9 @@ public record NodeHealth(boolean isLive, boolean isReady, Duration withoutLeader
         LOG_DISK_FULL,
         /** A write to the log does not finish. */
         LOG_DISK_HUNG,
-        /** The state on disk cannot be committed, usually because its disk is full. */
+        /** The state machine cannot commit its state to disk, usually because its disk is full. */
         STATE_DISK_FULL,
-        /** A commit of the state on disk does not finish. */
+        /** The state machine's commit of its state to disk does not finish. */
         STATE_DISK_HUNG,
         /** The state machine, or a callback of a future, does not return. */
         STATE_MACHINE_HUNG,
@@ -57,7 +57,7 @@ public record NodeHealth(boolean isLive, boolean isReady, Duration withoutLeader
         OTHER
     }
 
-    /** Health whose cause is {@link Cause#NONE} without a reason, and otherwise {@link Cause#OTHER}. */
+    /** Health whose cause is {@link Cause#NONE} if {@code reason} is empty, and otherwise {@link Cause#OTHER}. */
     public NodeHealth(boolean isLive, boolean isReady, Duration withoutLeader, String reason) {
         this(isLive, isReady, withoutLeader, reason, reason.isEmpty() ? Cause.NONE : Cause.OTHER);
     }

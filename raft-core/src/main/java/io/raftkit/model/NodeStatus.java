@@ -3,9 +3,9 @@ package io.raftkit.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A consistent view of a server after a step.
+ * A consistent view of a server's Raft state at one moment.
  *
- * @param leader the leader of that term; null if unknown
+ * @param leader the leader of {@code term}; null if unknown
  * @param commitIndex the last entry known to be committed
  * @param lastApplied the last entry applied to the state machine
  * @param firstIndex the first entry in the log; {@code lastIndex + 1} if the log is empty

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The state of a log when its store was opened. Contains no payloads except configurations.
  *
  * @param incarnation identifies this log among all that the node has had
- * @param former the incarnation before it, whose log was set aside because it was damaged; null if there was none
+ * @param former the previous incarnation, whose log was quarantined because it was damaged; null if there was none
  * @param hardState the last term and vote written
  * @param base the entry before the first one in the log: the last compacted entry, or {@link LogId#ZERO}
  * @param termStarts the first entry of each term, in order
@@ -87,12 +87,12 @@ public record RecoveredLog(
             this.lastIndex = base.index();
         }
 
-        /** Notes that this log replaces one of an earlier incarnation, which was damaged. */
+        /** Records that this log replaces one of an earlier incarnation, which was damaged. */
         public void follows(Incarnation earlier) {
             former = earlier;
         }
 
-        /** Notes a new term or vote. */
+        /** Records a new term or vote. */
         public void hardState(HardState value) {
             hardState = value;
         }

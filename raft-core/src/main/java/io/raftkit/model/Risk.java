@@ -38,7 +38,7 @@ public record Risk(Kind kind, String description) {
         /** A member has held a version back for an hour, and {@code newestFeatures} does not explain that. */
         UPGRADE_STUCK,
 
-        /** A certificate or the tokens cannot be reloaded, or a certificate is about to expire. */
+        /** A certificate or the access tokens cannot be reloaded, or a certificate is about to expire. */
         CREDENTIALS,
 
         /** The state may be wrong, for example because committed commands could not be read and were skipped. */
@@ -47,7 +47,7 @@ public record Risk(Kind kind, String description) {
         /** The node was set up in a way that is unsafe in production, but may be intended. Raises no alert. */
         SETUP,
 
-        /** Any other condition, or a kind that only the later version of the reporting server knows. */
+        /** Any other condition, or a kind that a newer server has reported and this version does not know. */
         OTHER;
 
         /** Whether an operator should act. Only such a risk changes the exit code of {@code raftkit status}. */

@@ -2,7 +2,7 @@ package io.raftkit.model;
 
 /** The role of a server in its current term. */
 public enum ServerRole {
-    /** Has an empty log and finds out whether its cluster is new. Takes no part in elections. */
+    /** Has an empty log, and is finding out whether to bootstrap a cluster or join one. Takes no part in elections. */
     NEWCOMER,
     /** Follows without a vote: a learner, an observer, or a server that is not a member (diss. 4.2.1). */
     LEARNER,

@@ -13,7 +13,7 @@ import java.util.zip.CRC32C;
 public record Snapshot(SnapshotMetadata metadata, long sizeBytes, int crc32c) {
     private static final byte VERSION = 1;
 
-    /** The bytes of {@link #encode} before the configuration. */
+    /** The number of bytes that {@link #encode} writes before the configuration. */
     private static final int FIXED_BYTES = 1 + 5 * Long.BYTES + 2 * Integer.BYTES;
 
     /** Identifies the snapshot in all servers. */
@@ -32,8 +32,8 @@ public record Snapshot(SnapshotMetadata metadata, long sizeBytes, int crc32c) {
     }
 
     /**
-     * This description as bytes with a checksum, for a snapshot store to keep beside the state. Later versions decode
-     * them, too.
+     * Encodes this record (not the state) with a checksum, for a snapshot store to keep beside the state. Later
+     * versions of RaftKit can decode the result, too.
      */
     public Bytes encode() {
         Bytes configuration = metadata.configuration().encode();

@@ -11,8 +11,8 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * The durable state of a survivor. In the natural order, the greatest value is the most complete: its last entry has
- * the highest term, or the highest index in that term (§5.4.1).
+ * The durable state of a {@link Survivor}: a member of a cluster that has lost its majority. In the natural order, the
+ * greatest value is the most complete: its last entry has the highest term, or the highest index in that term (§5.4.1).
  *
  * @param incarnation identifies its log among all that the node has had
  * @param term the last term that it has entered

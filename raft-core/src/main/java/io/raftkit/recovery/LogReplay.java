@@ -30,7 +30,7 @@ public final class LogReplay {
     /**
      * A replay into an empty state machine that may be of a later version than the commands in the log.
      *
-     * @param applicationVersion its {@code RaftNodeBuilder.applicationVersion}
+     * @param applicationVersion the state machine's {@code RaftNodeBuilder.applicationVersion}
      */
     public LogReplay(StateMachine machine, int applicationVersion) {
         this.applicationVersion = applicationVersion;
@@ -52,7 +52,7 @@ public final class LogReplay {
         timestamp = entry.timestamp();
     }
 
-    /** Describes the snapshot; empty if no entry had a configuration. */
+    /** The metadata for a snapshot of the entries applied so far; empty if no entry had a configuration. */
     public Optional<SnapshotMetadata> metadata() {
         return Optional.ofNullable(state.configuration())
                 .map(latest -> new SnapshotMetadata(last, configurationIndex, latest, timestamp));

@@ -43,7 +43,7 @@ public final class Restore {
         this.members = members;
     }
 
-    /** A restore for the only member of the new cluster, with this id and this address for other nodes. */
+    /** A restore for the only member of the new cluster, whose id and Raft address are those of {@code self}. */
     public static Restore as(GroupId group, Endpoint self) {
         return new Restore(group, self, List.of(self));
     }

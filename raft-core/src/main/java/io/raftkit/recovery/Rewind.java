@@ -76,13 +76,16 @@ public final class Rewind implements AutoCloseable {
         return new Rewind(group, self, log, snapshots);
     }
 
-    /** The last entry that a state on disk contains; empty if it was never committed. */
+    /**
+     * The last entry in a state machine's state on disk, with the configuration at that entry; empty if the state was
+     * never committed.
+     */
     public static Optional<SnapshotMetadata> positionOf(DurableStateMachine state) {
         return Optional.ofNullable(StatePosition.of(ApplicationState.of(state)))
                 .map(position -> position.asSnapshot().metadata());
     }
 
-    /** Begins with a copy of a snapshot. */
+    /** Copies a snapshot into the stores, and makes the log begin after it. */
     public void from(SnapshotStream snapshot) throws IOException {
         after(snapshot.snapshot().metadata());
         try (SnapshotStore.Writer writer = snapshots.begin(snapshot.snapshot().metadata())) {
@@ -90,7 +93,10 @@ public final class Rewind implements AutoCloseable {
         }
     }
 
-    /** Begins after the {@linkplain #positionOf position} of this node's state on disk, which the caller copies. */
+    /**
+     * Makes the log begin after the {@linkplain #positionOf position} of this node's state on disk, which the caller
+     * copies.
+     */
     public void after(SnapshotMetadata position) {
         if (last.index() > 0) {
             throw new IllegalStateException(
@@ -103,7 +109,7 @@ public final class Rewind implements AutoCloseable {
         offline.await(log.reset(last));
     }
 
-    /** Keeps the next entry, which counts as committed afterwards. */
+    /** Copies the next entry of the former log. The new cluster treats it as committed. */
     public void append(LogEntry entry) {
         if (entry.index() != last.index() + 1 || entry.term() < last.term()) {
             throw new IllegalArgumentException("entry " + entry.id() + " cannot follow " + last);
@@ -131,7 +137,7 @@ public final class Rewind implements AutoCloseable {
      * Appends the new cluster's configuration, like {@link Survivor#beginNewCluster}. Terms, timestamps and therefore
      * fencing tokens continue above those of the discarded entries.
      *
-     * @param formerTerm the last term of the other log
+     * @param formerTerm the last term of the former log
      * @param formerTimestamp the time of its last entry, in milliseconds since 1970
      * @return the configuration of the new cluster
      */

@@ -69,7 +69,7 @@ record SnapshotCopy(Stores from, Stores to, GroupId group, NodeId self) {
 
     /**
      * Marks the source snapshot store as moved, so that no node starts on its old snapshots. Has no effect on a store
-     * that does not persist {@code saveNote}. The last step of a move.
+     * that does not persist {@code saveNote}. The last step of a {@link StoreMove}.
      */
     void barSource() throws IOException {
         if (from.snapshots.equals(to.snapshots)) {
@@ -86,7 +86,10 @@ record SnapshotCopy(Stores from, Stores to, GroupId group, NodeId self) {
         }
     }
 
-    /** Returns the snapshot that must now be the target's latest. */
+    /**
+     * Copies the snapshots that are not older than the target's latest. Returns the one that must now be the target's
+     * latest.
+     */
     private Optional<Snapshot> copy(SnapshotStore source, SnapshotStore target, RecoveredLog log) throws IOException {
         List<Snapshot> all = source.list();
         // Keep the snapshots' own incarnation. Recording the log's would make the node accept foreign snapshots.
@@ -118,7 +121,7 @@ record SnapshotCopy(Stores from, Stores to, GroupId group, NodeId self) {
         return wanted.stream().findFirst().or(() -> present);
     }
 
-    /** Whether a snapshot found in the target is this node's own, left there when the node moved away earlier. */
+    /** Whether a snapshot found in the target is this node's own, left there by an earlier move out of that store. */
     private boolean isOwn(Snapshot left, List<Snapshot> all, RecoveredLog log) {
         Configuration configuration = left.metadata().configuration();
         if (RestoredMembers.areIn(configuration)) {

@@ -31,12 +31,14 @@ public final class Stores {
         return new Stores(log, snapshots);
     }
 
-    /** These stores with another log. A move between the two leaves the snapshots in place. */
+    /** These stores with another log. A {@link #moveTo} between them and the result leaves the snapshots in place. */
     public Stores withLog(Supplier<? extends LogStore> other) {
         return new Stores(other, snapshots);
     }
 
-    /** These stores with another snapshot store. A move between the two leaves the log in place. */
+    /**
+     * These stores with another snapshot store. A {@link #moveTo} between them and the result leaves the log in place.
+     */
     public Stores withSnapshots(Supplier<? extends SnapshotStore> other) {
         return new Stores(log, other);
     }

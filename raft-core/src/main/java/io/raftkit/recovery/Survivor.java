@@ -132,8 +132,8 @@ public final class Survivor implements AutoCloseable {
 
     /**
      * Damage that this server cannot repair without another member; prefer a survivor that has none. Reads the whole
-     * state on disk. Only stores that are {@link io.raftkit.spi.Verifiable} show damage. A state that the other members
-     * have outvoted counts as damaged.
+     * state on disk. Only stores that are {@link io.raftkit.spi.Verifiable} show damage. A state that was proven to
+     * differ from that of a majority (outvoted) counts as damaged.
      */
     public Optional<String> damage() {
         if (divergence != null) {

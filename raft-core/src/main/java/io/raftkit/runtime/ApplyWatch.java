@@ -46,7 +46,10 @@ final class ApplyWatch {
         return 2 * (commands + reads.begunReads()) + (isBusy ? 1 : 0);
     }
 
-    /** Whether a query is running and within its timeout. Time in the queue does not count: that is overload. */
+    /**
+     * Whether a query is running, for less than {@code requestTimeout} so far. Its time in the queue does not count,
+     * because that indicates overload.
+     */
     private boolean isInTimelyQuery() {
         return reads.timeInQuery()
                 .filter(time -> time.compareTo(settings.config().requestTimeout()) < 0)

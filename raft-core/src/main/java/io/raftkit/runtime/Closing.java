@@ -2,7 +2,10 @@ package io.raftkit.runtime;
 
 import org.jspecify.annotations.Nullable;
 
-/** Runs steps and remembers the first failure. An interrupt is deferred to the end: it would close open files. */
+/**
+ * Runs each step of a shutdown even if earlier steps fail, and remembers the first failure. An interrupt is deferred to
+ * {@link #finish}: it would close open file channels.
+ */
 public final class Closing {
     private @Nullable RuntimeException failure;
     private boolean isInterrupted;

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * Holds AppendEntries that have overtaken an earlier one until the gap is filled. The core would refuse them, and the
  * leader would send its whole window again. To the core this is a delay in the network, so it cannot affect safety.
  *
- * <p>If the gap stays for a heartbeat interval, the missing message counts as lost, and the core gets the others. At
- * most {@code maxInFlightBytes} and one message wait. Runs on the raft loop.
+ * <p>If the gap stays for a heartbeat interval, the missing message counts as lost, and the core gets the held
+ * messages. At most {@code maxInFlightBytes} and one message wait. Runs on the raft loop.
  */
 @NodeScope
 final class EarlyEntries {
@@ -75,7 +75,7 @@ final class EarlyEntries {
         return true;
     }
 
-    /** Takes the next message that follows the log now, or has waited long enough; null if there is none. */
+    /** Takes the first held message if the gap before it is filled or {@link #deadline} has passed; otherwise null. */
     @Nullable
     Input nextDue() {
         Held first = held.peek();

@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Schedules the turns of the {@link ServiceProbe} and reacts to poor health: logs each cause once, and fails requests
- * for events that this node cannot serve.
+ * Runs the {@link ServiceProbe} once per election timeout, and reacts to poor health: logs each cause once, and fails
+ * requests for events that this node cannot serve.
  *
  * <p>A probe would wake a quiet (idle) group, so probing pauses while the group is quiet and has no pending work.
  */
@@ -38,8 +38,8 @@ final class HealthWatch {
     private static final int TIMEOUTS_PER_QUIET_PROBE = 5;
 
     /**
-     * Keeps requests for events waiting on an unhealthy node. Programs written for 0.2.0 may stop reading events at the
-     * first failure, and a system property helps them without a code change.
+     * The system property that keeps requests for events waiting on an unhealthy node. Programs written for 0.2.0 may
+     * stop reading events at the first failure, and a system property helps them without a code change.
      */
     private static final String PATIENT_EVENTS = "io.raftkit.patientEvents";
 
@@ -60,7 +60,7 @@ final class HealthWatch {
     /** Whether a task that fails the requests for events is queued already. */
     private final AtomicBoolean isFailingEvents = new AtomicBoolean();
 
-    /** When the apply loop was last probed during a pause. Used on the raft loop. */
+    /** When the apply loop was last probed while the group was idle (quiet). Used on the raft loop. */
     private long probedAt;
 
     @Inject
@@ -125,7 +125,7 @@ final class HealthWatch {
         }
     }
 
-    /** Resumes probing in a quiet group, because the apply loop is blocked. From any thread. */
+    /** Resumes probing in an idle (quiet) group, because the apply loop is blocked. Called on any thread. */
     void resume() {
         if (quiet.isQuiet()) {
             loops.raft().execute(lifecycle.guard(() -> {
@@ -157,7 +157,10 @@ final class HealthWatch {
         }
     }
 
-    /** Fails waiting requests for events. Runs once per turn, so that a client that retries at once does not spin. */
+    /**
+     * Fails waiting requests for events. Runs at most once per election timeout, so that a client that retries at once
+     * does not spin.
+     */
     private void failEvents(NodeHealth health) {
         if (!areEventsPatient && isFailingEvents.compareAndSet(false, true)) {
             loops.bulk().executeApart(lifecycle.guard(() -> {

@@ -23,12 +23,12 @@ final class LoopWatch {
     private volatile @Nullable Thread thread;
     private volatile boolean hasAnswered;
 
-    /** Turns without an answer. Used on the other loop. */
+    /** Timer ticks in which the watched loop has neither answered nor made progress. Used on the loop {@code other}. */
     private int turns;
 
     private long seenProgress;
 
-    /** Watches the loop {@code watched}; see {@link WatchedLoop} for the rest. */
+    /** Probes {@code watched} from {@code other}. The remaining parameters are those of {@link WatchedLoop#watch}. */
     private LoopWatch(
             EventLoop watched,
             EventLoop other,

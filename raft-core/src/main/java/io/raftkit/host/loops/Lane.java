@@ -25,8 +25,8 @@ final class Lane implements GroupLoop {
     private static final Logger LOG = LoggerFactory.getLogger(Lane.class);
 
     /**
-     * A lane gives its thread back to the pool after this many tasks, or after the first task that ends more than
-     * {@link #TURN_NANOS} into the turn.
+     * A lane gives its thread back to the pool after this many tasks, or after the first task that ends at least
+     * {@link #TURN_NANOS} after the lane got the thread.
      */
     private static final int TURN_TASKS = 64;
 
@@ -82,7 +82,7 @@ final class Lane implements GroupLoop {
     }
 
     /**
-     * Runs some tasks on the calling thread.
+     * Runs one turn on the calling thread: queued tasks, up to {@link #TURN_TASKS} or {@link #TURN_NANOS}.
      *
      * @param beforeTask runs before each of them
      * @return whether this lane needs another turn
@@ -146,7 +146,10 @@ final class Lane implements GroupLoop {
         return present == null ? 0 : present.progress().getAsLong();
     }
 
-    /** Reports the current task as blocked if it has exceeded the watch limit. Returns whether it was reported. */
+    /**
+     * Reports the current task as blocked if {@code nanos}, its time without progress, has reached the limit given to
+     * {@link #watch}. Returns whether it was reported.
+     */
     boolean reportIfHeldUp(long nanos) {
         Watch present = watch;
         Thread heldUp = thread;

@@ -33,7 +33,9 @@ final class Pool {
 
     private static final Logger LOG = LoggerFactory.getLogger(Pool.class);
 
-    /** A task counts as blocked after this many whole ticks, or at once if its thread waits or sleeps. */
+    /**
+     * A task counts as blocked after this many whole ticks of the watchdog, or at once if its thread waits or sleeps.
+     */
     private static final int BLOCKED_TICKS = 2;
 
     private static final long KEEP_ALIVE_NANOS = 5_000_000_000L;
@@ -69,7 +71,7 @@ final class Pool {
     /**
      * Creates a pool without threads.
      *
-     * @param parallelism the number of active threads that are not blocked
+     * @param parallelism the maximum number of active threads while none is blocked
      * @param clock runs the watchdog; its tasks never block
      */
     Pool(String name, int parallelism, int maxThreads, EventLoop clock) {
@@ -80,7 +82,7 @@ final class Pool {
         this.allowed = this.parallelism;
     }
 
-    /** Gives a lane a turn, after those that wait already. */
+    /** Queues a lane to run on a thread, behind the lanes that wait already. */
     void submit(Lane lane) {
         ready.add(lane);
         wakeIfNeeded();
@@ -99,7 +101,9 @@ final class Pool {
         }
     }
 
-    /** Returns the worker to unpark, if any. */
+    /**
+     * Activates a thread if one is needed. Returns the worker to unpark; null if none was taken from {@link #parked}.
+     */
     @SuppressWarnings("NonAtomicVolatileUpdate") // under the lock
     private synchronized @Nullable Worker activate() {
         if (!needsThread() || isClosed) {
@@ -237,7 +241,7 @@ final class Pool {
             } while (rest());
         }
 
-        /** Looks for a lane for a short time, and stops searching. */
+        /** Polls briefly for a ready lane, and then decrements {@code searching}. Returns null if no lane is ready. */
         private @Nullable Lane search() {
             Lane found = ready.poll();
             while (found == null && spinner.spin()) {
@@ -251,7 +255,7 @@ final class Pool {
             return found;
         }
 
-        /** Gives a lane its turn. Returns the next lane, or null if this thread should rest. */
+        /** Runs a batch of the lane's tasks. Returns the next lane, or null if this thread should park. */
         private @Nullable Lane serve(Lane current) {
             lane = current;
             boolean hasMore = current.takeTurn(countTask);

@@ -80,12 +80,12 @@ public final class SharedLoops implements AutoCloseable {
         return clock;
     }
 
-    /** The loops for one start of a group. */
+    /** Creates the event loops for a group's node, which uses them from its start until it closes. */
     public EventLoops view(GroupId group) {
         return new View(group.toString());
     }
 
-    /** Call this after all views are closed. */
+    /** Stops the pools and the host's own loops. Call this after each {@link #view} is closed. */
     @Override
     public void close() {
         query.close();
@@ -143,7 +143,7 @@ public final class SharedLoops implements AutoCloseable {
             return own.runWithin(task, most);
         }
 
-        /** Closes the group's loops. In virtual time, where waiting is impossible, queued tasks are dropped. */
+        /** Closes the group's loops. In a simulation, where waiting is impossible, queued tasks are dropped. */
         @Override
         public void close() {
             boolean isInterrupted = Thread.interrupted();

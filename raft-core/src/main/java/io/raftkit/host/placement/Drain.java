@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves all replicas of a host, a few at a time. A replica that one target refuses goes to the next. A move that fails
- * otherwise does not stop the others.
+ * Moves all replicas of a host to other hosts, a few at a time. A replica that one target refuses is offered to the
+ * next target. A move that fails otherwise does not stop the others.
  */
 final class Drain {
     private static final Logger LOG = LoggerFactory.getLogger(Drain.class);
@@ -45,7 +45,10 @@ final class Drain {
     private final Queue<GroupId> waiting;
     private final int total;
 
-    /** Targets that have not answered. Waiting for them again for each group would take hours. */
+    /**
+     * Target hosts that did not answer during a move of this drain. Waiting for them again for each group would take
+     * hours.
+     */
     private final Set<NodeId> silent = new HashSet<>();
 
     /** For each group, the targets that have refused it, with their reasons. */
@@ -60,7 +63,7 @@ final class Drain {
     /**
      * Prepares a drain.
      *
-     * @param result completed on the loop; if someone else completes it, no further move begins
+     * @param result completed on the placement loop; if someone else completes it, no further move begins
      */
     Drain(
             PlacementContext context,
@@ -101,10 +104,10 @@ final class Drain {
     }
 
     /**
-     * Chooses the target for a group's replica, preferring the target of an unfinished move. Otherwise targets are
-     * ranked by a hash of the group and host names, so that a repeated drain picks the same target and reuses any empty
-     * replica there. An outgoing voter counts as already replaced, because after a restart this host may again see a
-     * joint configuration that has in fact ended.
+     * Chooses the target for a group's replica, preferring the target of an unfinished move. Otherwise targets that
+     * were unresponsive come last, and the rest are ranked by a hash of the group and host names, so that a repeated
+     * drain picks the same target and reuses any empty replica there. An outgoing voter counts as already replaced,
+     * because after a restart this host may again see a joint configuration that has in fact ended.
      */
     private Endpoint choose(GroupId group) {
         Configuration members = context.running(group).node().monitor().status().configuration();
@@ -159,7 +162,7 @@ final class Drain {
         firstFailure = firstFailure == null ? failure : firstFailure;
     }
 
-    /** Calls the progress listener, one call at a time and off the loop, because the listener may block. */
+    /** Calls the progress listener, one call at a time and off the placement loop, because the listener may block. */
     private void report(DrainProgress progress) {
         isReporting = true;
         context.loop().executeApart(() -> {

@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The target's side of moves: creates an empty replica if the application sets up its group.
+ * The receiving host's side of replica moves: creates an empty replica if the application sets up its group.
  *
  * <p>A late or repeated message must not bring back a replica that was removed. So only a request with a ticket creates
  * one. A ticket is a random number that this host issues for one move. It is single-use, and becomes invalid after a
@@ -65,7 +65,10 @@ final class IncomingMoves {
         this.provisional = provisional;
     }
 
-    /** Invalidates the tickets of a group whose replica was removed. Called on any thread. */
+    /**
+     * Invalidates the tickets (single-use permits to create a replica) of a group whose replica was removed. Called on
+     * any thread.
+     */
     void removed(GroupId group) {
         tickets.keySet().removeIf(key -> key.group().equals(group));
     }
@@ -129,7 +132,10 @@ final class IncomingMoves {
         return ticket != null && !provisional.hasOrder(key.move()) && !context.isOver(ticket.issuedAt(), 1);
     }
 
-    /** Calls the application and the disk, so it runs off the loop. */
+    /**
+     * Creates the replica and answers the source. Runs off the placement loop, because it calls the application and the
+     * disk.
+     */
     private void create(Key key, MoveRequest request) {
         try {
             Replica replica = context.replicas().createWaiting(setup.apply(key.group()), () -> {

@@ -32,10 +32,10 @@ final class LeaderBalance {
     /** How long a host waits after startup before it takes over leadership, in election timeouts. */
     private static final int WARM_UP_TIMEOUTS = 5;
 
-    /** Election timeouts before a host asks for the same group again. */
+    /** Election timeouts before a host asks for the leadership of the same group again. */
     private static final int REST_TIMEOUTS = 30;
 
-    /** Election timeouts after which a transfer that has not ended no longer holds up the others. */
+    /** Election timeouts after which an unfinished leadership transfer no longer holds up other transfers. */
     private static final int TRANSFER_TIMEOUTS = 10;
 
     private static final int TRANSFERS_AT_A_TIME = 4;
@@ -56,7 +56,7 @@ final class LeaderBalance {
     private long startedAt;
 
     /**
-     * Creates the balance of one host.
+     * Creates the leader balancer of one host.
      *
      * @param isLeaving whether this host gives up its replica of a group, and so must not lead it
      */
@@ -125,7 +125,7 @@ final class LeaderBalance {
         }
     }
 
-    /** The groups that this host may take over, by their leader. */
+    /** The local replicas that may take over the leadership of their groups, by current leader. */
     private Map<NodeId, List<Replica>> candidates() {
         Map<NodeId, List<Replica>> byLeader = new HashMap<>();
         for (Replica replica : context.replicas().running()) {
@@ -142,7 +142,10 @@ final class LeaderBalance {
         return byLeader;
     }
 
-    /** Whether this host may take over leadership. Groups with member priorities are excluded from balancing. */
+    /**
+     * Whether this host may take over leadership: it is a voter, the configuration is not joint, and no member has a
+     * priority.
+     */
     private boolean mayLead(Configuration configuration) {
         return configuration.isVoter(self)
                 && !configuration.isJoint()

@@ -34,7 +34,10 @@ final class Move {
     static final int MAX_TIMEOUTS_OF_A_CHANGE = 30;
     static final String NO_ANSWER = "no host answers there. Is it running, in the same deployment?";
 
-    /** How long the target may show no progress. Generous, because it applies nothing while it fetches a snapshot. */
+    /**
+     * How long a move's target may take to create its replica, or go without applying an entry. Generous, because it
+     * applies nothing while it fetches a snapshot.
+     */
     static final Duration MAX_TIME_WITHOUT_APPLYING = Duration.ofMinutes(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(Move.class);
@@ -75,7 +78,7 @@ final class Move {
         return order.target().endpoint();
     }
 
-    /** Completes on the loop. */
+    /** The outcome of the move. Completes on the placement loop. */
     CompletableFuture<Void> result() {
         return result;
     }

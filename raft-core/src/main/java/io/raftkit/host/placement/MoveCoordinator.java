@@ -43,7 +43,10 @@ final class MoveCoordinator {
     /** How long an order to move a replica is kept after its last use, in election timeouts. */
     private static final int KEPT_TIMEOUTS = 60;
 
-    /** A ticket that is never valid, so that asking for the target's progress cannot create a replica. */
+    /**
+     * A ticket (see {@link IncomingMoves}) that is never valid, so that asking for the target's progress cannot create
+     * a replica.
+     */
     private static final long SPENT_TICKET = -1;
 
     private record Outcome(State state, String reason) {}
@@ -56,8 +59,8 @@ final class MoveCoordinator {
     private boolean mayAdd;
 
     /**
-     * Whether this coordinator acts from a follower, because the leader does not coordinate moves (an older release,
-     * say).
+     * Whether this coordinator acts even on a follower, because no other host is known to coordinate the move. The
+     * leader may run an older release, for example.
      */
     private boolean standsIn;
 
@@ -66,7 +69,7 @@ final class MoveCoordinator {
     private boolean isConfirming;
     private long applied;
 
-    /** The entry that the target must have applied before it votes; 0 until it is a member. */
+    /** The entry that the target must have applied before it is promoted; 0 until it is a member. */
     private long catchUpIndex;
 
     private long usedAt;
@@ -192,9 +195,9 @@ final class MoveCoordinator {
     }
 
     /**
-     * Ends the move when this coordinator acts for the leader and its own replica has been removed. A removed replica
-     * cannot make a linearizable read, and may have missed the final configuration, so the outcome is inferred from
-     * local state.
+     * Reports the move's outcome to this host, if this coordinator acts in place of the leader's and its own replica,
+     * the move's source, has been removed. A removed replica cannot make a linearizable read, and may have missed the
+     * final configuration, so the outcome is inferred from local state.
      */
     private void endAsRemovedSource(NodeStatus status) {
         boolean isBeforeSwap = isProvisional && applied < catchUpIndex;
@@ -345,7 +348,9 @@ final class MoveCoordinator {
         }
     }
 
-    /** A change that fails is requested again with the next step, if the configuration still needs it. */
+    /**
+     * Requests a membership change. If it fails, the next {@link #step} requests it again, provided it is still needed.
+     */
     private void change(Replica replica, NodeStatus status, Configuration next) {
         await(replica.node().requests().changeMembership(next, status.configurationIndex(), standsIn), index -> {
             progressedAt = context.now();

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * request ({@link Order}) that it has received.
  */
 final class Moves {
-    /** Beyond this many coordinators, new orders are dropped; their senders repeat them. */
+    /** Beyond this many coordinators, each {@link Order} for a new move is dropped; its sender repeats it. */
     private static final int MAX_COORDINATORS = 100_000;
 
     private final PlacementContext context;
@@ -39,7 +39,7 @@ final class Moves {
         this.context = context;
     }
 
-    /** Moves this host's replica, and deletes it. */
+    /** Begins to move this host's replica to {@code target}. The local replica is deleted if the move succeeds. */
     Move depart(GroupId group, Endpoint target, boolean mayBeDrained) {
         Move move = begin(context.running(group), context.id(), target, mayBeDrained);
         move.deleteSource();
@@ -47,9 +47,9 @@ final class Moves {
     }
 
     /**
-     * Begins a move, or returns the same one if it is under way.
+     * Begins a move, or returns the group's current move if that has the same source and target.
      *
-     * @param source null to add a voter
+     * @param source the member to replace; null to add a voter
      * @param mayBeDrained whether the target takes the replica even if it is drained
      */
     Move begin(Replica replica, @Nullable NodeId source, Endpoint target, boolean mayBeDrained) {
@@ -120,17 +120,17 @@ final class Moves {
         });
     }
 
-    /** Whether a move has failed because this target did not answer, and it is still not connected. */
+    /** Whether a move has failed because this target did not answer, and the target is not connected as a host now. */
     boolean wasSilent(NodeId target) {
         return silent.contains(target) && !context.transport().isHost(target);
     }
 
-    /** May be called from any thread. */
+    /** Whether this host has requested a move of the group that has not ended. Called on any thread. */
     boolean contains(GroupId group) {
         return byGroup.containsKey(group);
     }
 
-    /** Whether this host has asked to give up its replica. */
+    /** Whether this host has requested an unfinished move of its own replica to another host. */
     boolean isLeaving(GroupId group) {
         Move move = byGroup.get(group);
         return move != null
@@ -143,7 +143,7 @@ final class Moves {
         return coordinators.values().stream().anyMatch(coordinator -> coordinator.adds(replica));
     }
 
-    /** The order of a move, if this host has received it. */
+    /** The {@link Order} of the move with this id, if this host has a coordinator for that move. */
     Optional<Order> order(long number) {
         return Optional.ofNullable(coordinators.get(number)).map(MoveCoordinator::order);
     }

@@ -39,7 +39,10 @@ final class OrphanReplicaCleaner {
         this.moves = moves;
     }
 
-    /** Fails with {@link InvalidRequestException} if the replica must stay. */
+    /**
+     * Deletes the replica once its group confirms that it is no member. Throws or fails with
+     * {@link InvalidRequestException} if the replica must stay.
+     */
     CompletableFuture<Void> begin(Step.Discard step) {
         GroupId group = step.group();
         Discard present = byGroup.get(group);
@@ -87,8 +90,8 @@ final class OrphanReplicaCleaner {
     }
 
     /**
-     * Answers whether the sender's replica is a member. A follower answers if the leader may not support the question.
-     * This is safe, because the leader confirms the follower's linearizable read.
+     * Answers whether the sender's replica is a member. A follower answers only if the leader may ignore a
+     * {@link Question}. This is safe, because the leader confirms the follower's linearizable read.
      */
     void received(NodeId from, Question question) {
         context.replica(question.group(), question.cluster())

@@ -55,11 +55,11 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
     private final AtomicInteger waitingMessages = new AtomicInteger();
     private volatile boolean isClosed;
 
-    /** The result of the last drain. Set on the loop. */
+    /** The result of the latest {@link #drain}; incomplete while that runs. Set on the placement loop. */
     private volatile CompletableFuture<Void> drained = CompletableFuture.completedFuture(null);
 
     /**
-     * Creates the placement of a host.
+     * Creates the component that moves a host's replicas and balances its leaders.
      *
      * @param setup asks the application to set up a group that moves here; throws if it refuses
      */
@@ -153,12 +153,14 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
         return placementFiles.isDrained();
     }
 
-    /** See {@code ReplicaFacts.isMoving}. */
+    /** Whether this host has requested an unfinished move of the group, or is the target of one. */
     public boolean isMoving(GroupId group) {
         return moves.contains(group) || provisional.contains(group);
     }
 
-    /** How many more replicas this host takes, unless it is drained. */
+    /**
+     * How many more replicas this host has capacity for; 0 if its disk is full. Ignores whether the host is drained.
+     */
     public int room() {
         return isDiskFull.getAsBoolean() ? 0 : context.replicas().room();
     }
@@ -254,7 +256,10 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
         });
     }
 
-    /** Runs work on the loop, and completes the answer on another thread, because its callbacks may block. */
+    /**
+     * Runs work on the placement loop, and completes the returned future on another thread, because its callbacks may
+     * block.
+     */
     private CompletableFuture<Void> submit(Function<CompletableFuture<Void>, CompletableFuture<Void>> work) {
         CompletableFuture<Void> answer = new CompletableFuture<>();
         long call = lastCall.incrementAndGet();

@@ -16,7 +16,10 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes a {@link PlacementMessage} as lines of text: its kind, then its fields. Readers ignore further lines. */
+/**
+ * Encodes a {@link PlacementMessage} as lines of text: its kind, then its fields. Decoding ignores extra lines at the
+ * end.
+ */
 final class PlacementCodec {
     private PlacementCodec() {}
 

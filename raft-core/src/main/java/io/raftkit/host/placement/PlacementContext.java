@@ -76,7 +76,7 @@ record PlacementContext(
         send(to, new HostMessage.Placing(PlacementCodec.encode(note)));
     }
 
-    /** Sends to the leader and the members that a replica knows, and to further hosts. */
+    /** Sends a message once to each of: the leader and members in {@code view}, and the hosts in {@code further}. */
     void sendToGroup(NodeStatus view, List<Endpoint> further, PlacementMessage note) {
         Stream<NodeId> hosts = Stream.concat(view.configuration().endpoints().stream(), further.stream())
                 .map(Endpoint::id);
@@ -111,9 +111,9 @@ record PlacementContext(
     }
 
     /**
-     * Reads the configuration linearizably, and calls {@code then} on the loop. The configuration is committed, and
-     * includes all changes committed before this call. The result is empty if the read fails or a membership change is
-     * in progress.
+     * Reads the configuration linearizably, and calls {@code then} on the placement loop. The configuration is
+     * committed, and includes all changes committed before this call. The result is empty if the read fails or a
+     * membership change is in progress.
      */
     void readMembers(Replica replica, Consumer<Optional<NodeStatus>> then) {
         var unused = IndexedAnswer.withIndex(replica.node().requests().readIndex())
@@ -144,7 +144,7 @@ record PlacementContext(
         return settings + " keeps its replica of group " + group + ": " + reason;
     }
 
-    /** Runs work that may block, and completes the result on the loop. */
+    /** Runs work that may block on another thread, and completes the result on the placement loop. */
     void runApart(CompletableFuture<Void> result, Runnable work) {
         loop.executeApart(() -> {
             try {

@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Persists placement state in the files: {@code drained}, {@code growing/NAME.voters}, and {@code moves/NAME.order} for
- * {@link ProvisionalReplicas}. The files are written one at a time, off the loop. A host without a directory persists
- * nothing.
+ * {@link ProvisionalReplicas}. The files are written one at a time, off the placement loop. A host without a directory
+ * persists nothing.
  */
 final class PlacementFiles {
     private static final Logger LOG = LoggerFactory.getLogger(PlacementFiles.class);
@@ -128,12 +128,15 @@ final class PlacementFiles {
         }
     }
 
-    /** May be called from any thread. */
+    /** Whether this host is marked as drained. Called on any thread. */
     boolean isDrained() {
         return isDrained;
     }
 
-    /** Sets the drained flag once its marker file is durable. The file is empty, so it usually fits on a full disk. */
+    /**
+     * Writes or deletes the marker file durably, and then sets the drained flag. The file is empty, so it usually fits
+     * on a full disk.
+     */
     CompletableFuture<Void> setDrained(boolean value) {
         if (root == null) {
             isDrained = value;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The content of a {@code HostMessage.Placing}. Messages may be lost, delayed or duplicated; senders retry. */
 sealed interface PlacementMessage {
-    /** Identifies the move or the question. */
+    /** The id of the move or of the {@link Question} that this message belongs to. */
     long number();
 
     /**
@@ -22,7 +22,7 @@ sealed interface PlacementMessage {
      * @param target the new member, described as an observer. Its incarnation is unknown until its host has created a
      *     replica
      * @param members the hosts that the target asks for the outcome
-     * @param isProvisional whether the target exists only for this move, and leaves if that fails
+     * @param isProvisional whether the target's replica exists only for this move, and is removed if the move fails
      * @param isAwaited whether the sender has begun the move and waits for it; only then is the target added
      */
     record Order(
@@ -70,19 +70,19 @@ sealed interface PlacementMessage {
             implements PlacementMessage {}
 
     /**
-     * Answers an order or a question.
+     * Answers an {@link Order} or a {@link Question}.
      *
-     * @param index the entry of the configuration that the answer is based on
+     * @param index the log index of the configuration that the answer is based on; 0 while a move is in progress
      */
     record Report(long number, State state, long index, String reason) implements PlacementMessage {}
 
     /** The state of a move. The constants' names are part of the wire format. */
     enum State {
-        /** Under way, and the target is not a member. */
+        /** The move is in progress, and its target is not a member. */
         OUTSIDE,
-        /** Under way, and the target is a member. */
+        /** The move is in progress, and its target is a member. */
         INSIDE,
-        /** Under way, but the caller should not wait any longer. */
+        /** The move is in progress, but so slowly that its requester should stop waiting. */
         SLOW,
         DONE,
         /** The request is not valid for the group's current configuration. */

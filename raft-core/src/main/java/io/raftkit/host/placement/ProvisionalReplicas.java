@@ -18,10 +18,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the replicas that this host has created as the target of an unfinished move. The host stores each move's order
- * on disk, and resends it until it learns the outcome. So a move finishes even if all other hosts have forgotten it,
- * and the replica is deleted if the move fails. The order is stored before the replica is created, so that a crash
- * cannot leave an untracked replica.
+ * Tracks the replicas that this host has created as the target of an unfinished move. The host stores each move's
+ * {@link Order} on disk, and resends it until it learns the outcome. So a move finishes even if all other hosts have
+ * forgotten it, and the replica is deleted if the move fails. The order is stored before the replica is created, so
+ * that a crash cannot leave an untracked replica.
  */
 final class ProvisionalReplicas {
     private final PlacementContext context;
@@ -30,7 +30,7 @@ final class ProvisionalReplicas {
     private final OrphanReplicaCleaner orphanCleaner;
     private final Map<GroupId, Watch> byGroup = new ConcurrentHashMap<>();
 
-    /** The orders whose replicas are being created. */
+    /** The move requests whose replicas are being created on this host. */
     private final Map<GroupId, Order> expected = new HashMap<>();
 
     ProvisionalReplicas(
@@ -41,7 +41,7 @@ final class ProvisionalReplicas {
         this.orphanCleaner = orphanCleaner;
     }
 
-    /** May be called from any thread. */
+    /** Whether this host's replica of the group is the target of an unfinished move. Called on any thread. */
     boolean contains(GroupId group) {
         return byGroup.containsKey(group);
     }
@@ -51,8 +51,8 @@ final class ProvisionalReplicas {
     }
 
     /**
-     * Stores the move's order, and completes on the loop when the replica may be created. A host of 0.3.0 sends no
-     * order.
+     * Stores the move's {@link Order}, and completes on the placement loop when the replica may be created. Stores
+     * nothing if the move replaces a lost replica on this host, or has no order, as when a host of 0.3.0 requests it.
      */
     CompletableFuture<Void> expect(long move) {
         Order order = moves.order(move).filter(each -> !each.isRepair()).orElse(null);
@@ -81,7 +81,10 @@ final class ProvisionalReplicas {
         }
     }
 
-    /** Resumes a saved order while the host starts, before the application can create another replica. */
+    /**
+     * Resumes the move of a stored {@link Order} while the host starts, before the application can create another
+     * replica.
+     */
     void resume(Order order) {
         Incarnation stored = context.replicas().incarnation(order.group()).orElse(null);
         context.loop().execute(() -> {
@@ -144,8 +147,8 @@ final class ProvisionalReplicas {
         boolean hasFailed;
 
         /**
-         * The order of the latest other move that has asked for this replica. It takes the replica over if the current
-         * move fails.
+         * The {@link Order} of the latest other move that has asked for this replica. It takes the replica over if the
+         * current move fails.
          */
         @Nullable
         Order successor;

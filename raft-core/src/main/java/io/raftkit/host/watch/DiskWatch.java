@@ -47,7 +47,7 @@ final class DiskWatch {
         return isHung;
     }
 
-    /** Counts a heartbeat interval, and returns whether the log has just become hung. On the raft loop. */
+    /** Returns whether the log has just become hung. Call once per heartbeat interval, on the raft loop. */
     boolean beginsToHang() {
         stalledRounds = hasWritten || waiting.get() == 0 ? 0 : stalledRounds + 1;
         hasWritten = false;

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the log output readable when hundreds of groups change at once. A few lines keep their level, the others go to
- * DEBUG, and one line a second sums up the groups. Thread-safe.
+ * Keeps the log output readable when hundreds of groups change at once. The first {@link #MAX_LINES} lines in 10 s keep
+ * their level. Further lines go to DEBUG, and then at most one line a second sums up the groups. Thread-safe.
  */
 final class ElectionLog {
     private static final Logger LOG = LoggerFactory.getLogger(ElectionLog.class);
@@ -20,7 +20,7 @@ final class ElectionLog {
     private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long SUMMARY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The category of a replica in the summary. */
+    /** The category under which {@link #summarize} counts a replica. */
     enum Standing {
         LEADER,
         FOLLOWER,
@@ -74,7 +74,7 @@ final class ElectionLog {
         return false;
     }
 
-    /** Writes the summary if it is due. */
+    /** Logs how many groups this host leads and follows, once a second has passed since a line was lowered to DEBUG. */
     synchronized void summarize() {
         if (lowered > 0 && clock.nanoTime() - firstLoweredAt >= SUMMARY_NANOS) {
             LOG.info(

@@ -29,11 +29,12 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
     private static final Logger LOG = LoggerFactory.getLogger(HostWatch.class);
 
     /**
-     * How many groups are woken per heartbeat interval when a host returns. When a host fails, all are woken at once.
+     * How many groups are notified per heartbeat interval when a host returns; fewer under overload. When a host fails,
+     * all groups are notified at once.
      */
     static final int WAKES_PER_ROUND = 100;
 
-    /** The last beat of a host affects the {@link TimeoutScaler} for this many election timeouts. */
+    /** The last heartbeat of a host affects the {@link TimeoutScaler} for this many scaled election timeouts. */
     private static final int MAX_BEAT_AGE_TIMEOUTS = 4;
 
     private final NodeId self;
@@ -43,7 +44,9 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
     private final long timeout;
     private final long start;
 
-    /** The zero point of timestamps in beats. Lies just before the start, so that the timestamps are positive. */
+    /**
+     * The zero point of timestamps in host heartbeats. Lies just before the start, so that the timestamps are positive.
+     */
     private final long origin;
 
     private final TimeoutScaler scaler;
@@ -56,23 +59,23 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
 
     private volatile boolean isClosed;
 
-    /** Another host that has sent a beat. */
+    /** Another host that has sent a heartbeat. */
     private static final class Peer {
         volatile long beatAt;
         volatile long start;
 
-        /** The other host's clock minus this one's, when its last beat arrived. */
+        /** The timestamp in the peer's last heartbeat, minus this host's clock when that heartbeat arrived. */
         volatile long offset;
 
-        /** The round-trip time measured by the peer's last beat, in nanoseconds. */
+        /** The round-trip time measured by the peer's last heartbeat, in nanoseconds. */
         volatile long roundTrip;
 
         volatile int slowdown;
 
-        /** Whether a connection has closed since the last beat. */
+        /** Whether a connection has closed since the peer's last heartbeat. */
         volatile boolean isDisconnected;
 
-        /** Whether a connection has closed since the last round. */
+        /** Whether a connection has closed since the last run of {@link HostWatch#round}. */
         volatile boolean wasDisconnected;
 
         // The peer's start id as of the last round. A different id means that the peer has restarted.
@@ -91,7 +94,7 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
     /**
      * Creates a watch that is not started.
      *
-     * @param config the host's; its heartbeat interval and election timeout are those of the beats
+     * @param config the host's settings; their heartbeat interval and election timeout apply between hosts
      * @param start a random number, new at each start of the host
      */
     public HostWatch(NodeId self, RaftConfig config, SharedTransport transport, long start) {
@@ -114,7 +117,7 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
     }
 
     /**
-     * Creates the view for one run of a group's node.
+     * Creates the {@link GroupWatch} that a group's node uses from its start until it stops.
      *
      * @param sharesLog whether the replica writes to the host's log
      */
@@ -176,8 +179,8 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
     }
 
     /**
-     * Updates the {@link TimeoutScaler} from the peers' delays. A host that has just fallen silent still counts: it may
-     * be so overloaded that its beats are late.
+     * Updates the {@link TimeoutScaler} from the peers' delays. A host that has just become unresponsive still counts:
+     * it may be so overloaded that its heartbeats are late.
      */
     private void updateScaler(long now, long lateness) {
         long delay = lateness;

@@ -8,9 +8,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Lengthens the heartbeat intervals and election timeouts of a host's groups while messages are delayed by overload.
  *
- * <p>Groups that are awake send at a fixed rate. If that is more than the hosts can handle, answers come too late: no
- * group becomes idle, leaders step down, elections interrupt each other, and the load never falls. So the timers grow
- * with the delay of the beats, which wait in the same queues, until the hosts keep up. Timers affect only liveness.
+ * <p>Groups that are not idle send heartbeats at a fixed rate. If that is more than the hosts can handle, answers come
+ * too late: no group becomes idle, leaders step down, elections interrupt each other, and the load never falls. So the
+ * timers grow with the delay of the heartbeats between hosts, which wait in the same queues, until the hosts keep up.
+ * Timers affect only liveness.
  *
  * <p>Updated on the raft loop; the factors are read on any thread.
  */
@@ -19,7 +20,7 @@ final class TimeoutScaler {
 
     static final int MAX_FACTOR = 64;
 
-    /** The election timeout is scaled to cover at least this many round trips. */
+    /** The election timeout is scaled to cover this many round trips, as far as the caps on the factor allow. */
     private static final int ROUND_TRIPS_PER_TIMEOUT = 4;
 
     /**
@@ -28,22 +29,25 @@ final class TimeoutScaler {
      */
     private static final int FEW_GROUPS = 20;
 
-    /** On a larger host, the factor is capped at 1 plus the number of groups divided by this value. */
+    /**
+     * On a host with more than {@link #FEW_GROUPS} groups, the heartbeat factor is capped at 1 plus the number of
+     * groups divided by this value.
+     */
     private static final int GROUPS_PER_STEP = 2;
 
     /**
-     * The maximum multiple by which the factor grows in one round, so that a single pause of the process has little
-     * effect.
+     * The maximum multiple by which the heartbeat factor grows in one {@link #update}, so that a single pause of the
+     * process has little effect.
      */
     private static final int MAX_GROWTH = 4;
 
     /**
-     * The factor falls by a quarter per scaled heartbeat interval. A faster decay could let timeouts expire before
-     * heartbeats that were scheduled with the old factor.
+     * The heartbeat factor falls by a quarter (at least 1) per scaled heartbeat interval. A faster decay could let
+     * timeouts expire before heartbeats that were scheduled with the old factor.
      */
     private static final int DECAY_DIVISOR = 4;
 
-    /** An overload warning is logged once the factor reaches this value. */
+    /** An overload warning is logged once the heartbeat factor reaches this value. */
     private static final int LOGGED_FACTOR = 5;
 
     private final NodeId self;
@@ -69,7 +73,7 @@ final class TimeoutScaler {
     }
 
     /**
-     * Adapts the factors, once in each round of beats.
+     * Adapts the factors that lengthen heartbeat intervals and election timeouts. Called once per host heartbeat.
      *
      * @param delay the longest round trip to another host or, if that is longer, the time by which this round of
      *     heartbeats started late; in nanoseconds

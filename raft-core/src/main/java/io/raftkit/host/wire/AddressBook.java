@@ -63,7 +63,7 @@ final class AddressBook {
         return members;
     }
 
-    /** Replaces the servers of one group. */
+    /** Replaces the addresses that one group, or one call of {@link SharedTransport#reach}, has registered. */
     synchronized void replace(Names before, Names after) {
         boolean hasChanged = recount(asMember, before.members, after.members);
         hasChanged |= recount(asOther, before.others, after.others);

@@ -156,8 +156,8 @@ final class GroupTransport implements Transport, RiskSource {
     }
 
     /**
-     * Closes this view and notifies the other replicas, so that they need not wait for an election timeout. The shared
-     * connections stay open.
+     * Closes this view and notifies the group's replicas on other hosts, so that they need not wait for an election
+     * timeout. The shared connections stay open.
      */
     @Override
     public void close() {
@@ -331,7 +331,7 @@ final class GroupTransport implements Transport, RiskSource {
         }
     }
 
-    /** The group's share of the raft loop. Its tasks and timers end with the view. */
+    /** The group's share of the raft loop. Its tasks and timers are dropped once this transport is closed. */
     private final class Loop implements EventLoop {
         private final EventLoop raft;
 

@@ -58,7 +58,10 @@ final class OtherHosts {
         return isSupported && hosts.contains(peer);
     }
 
-    /** Records whether the sender is a host. Returns true for a probe or its answer, which need no further handling. */
+    /**
+     * Records whether the sender is a host. Returns true for {@link #QUESTION} and {@link #ANSWER}, which need no
+     * further handling.
+     */
     boolean received(NodeId from, Envelope envelope) {
         Message message = envelope.message();
         if (message instanceof HostMessage) {

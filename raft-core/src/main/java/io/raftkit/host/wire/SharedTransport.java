@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
  * The transport of a host. Each group gets a {@linkplain #view view} of it, and all groups share its connections and
  * its raft loop. Thread-safe.
  *
- * <p>The connections belong to no cluster: they name the deployment as their group, and the host's incarnation. Each
- * view checks the cluster of its own messages.
+ * <p>The connections belong to no cluster: their handshake carries the deployment's name in place of a group, and the
+ * host's incarnation. Each view checks the cluster of its own messages.
  */
 public final class SharedTransport implements AutoCloseable, RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger(SharedTransport.class);
@@ -73,7 +73,7 @@ public final class SharedTransport implements AutoCloseable, RiskSource {
     }
 
     /**
-     * Takes over a transport that was not started.
+     * Wraps a transport that was not started, and owns it from now on.
      *
      * @param raft the raft loop of all groups: the transport's own, if it has one
      */
@@ -97,7 +97,10 @@ public final class SharedTransport implements AutoCloseable, RiskSource {
         addresses.start(host.self());
     }
 
-    /** A transport for one start of a group's replica. Closing it leaves the connections open. */
+    /**
+     * Creates the transport that a group's node uses from its start until it closes. Closing it leaves the connections
+     * open.
+     */
     public Transport view(GroupId group) {
         return new GroupTransport(group, this);
     }
@@ -172,7 +175,7 @@ public final class SharedTransport implements AutoCloseable, RiskSource {
         return hosts;
     }
 
-    /** Delivers the messages of its group to a view from now on. */
+    /** Registers a group's transport, which receives that group's messages from now on. */
     void attach(GroupTransport view, Transport.Local replica) {
         Transport.Local host = local;
         if (host == null) {
@@ -201,7 +204,7 @@ public final class SharedTransport implements AutoCloseable, RiskSource {
         }
     }
 
-    /** Includes a view in the sum of unprocessed bytes, until it has none. */
+    /** Includes a group in the host's sum of unprocessed message bytes, until the group has no such bytes. */
     void count(GroupTransport view) {
         synchronized (receiving) {
             receiving.add(view);
