@@ -23,7 +23,7 @@ public final class HandshakeCodec {
 
     private HandshakeCodec() {}
 
-    /** Encodes a request. */
+    /** Encodes the first message of the handshake. */
     public static Bytes encode(Hello hello) {
         return Bytes.wrap(HandshakeV1.newBuilder()
                 .setMagic(MAGIC)

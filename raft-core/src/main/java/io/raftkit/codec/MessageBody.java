@@ -176,8 +176,8 @@ sealed interface MessageBody {
     }
 
     /**
-     * {@code AppendEntriesResponseV1} without its rare fields, written like {@link AppendEntries}: with many groups,
-     * there is one for every few entries.
+     * {@code AppendEntriesResponseV1} without its rare fields (those that {@link #isSufficientFor} checks), written
+     * like {@link AppendEntries}: with many groups, there is one for every few entries.
      */
     record Acknowledgement(Message.AppendEntriesResponse message) implements MessageBody {
         static boolean isSufficientFor(Message.AppendEntriesResponse message) {

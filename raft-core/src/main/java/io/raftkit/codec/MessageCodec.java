@@ -16,8 +16,8 @@ import java.util.function.IntConsumer;
  * Encodes and decodes messages: {@code EnvelopeV1} in {@code raft.proto}.
  *
  * <p>Commands, log records and snapshot chunks are copied once when they are sent, by {@link EncodedMessage}, and once
- * when they are received, by {@link MessageReader}. An AppendEntries in another layout than this version's is copied
- * twice when it is received.
+ * when they are received, by {@link MessageReader}. An AppendEntries whose protobuf fields are not laid out as this
+ * version writes them is copied twice when it is received.
  */
 public final class MessageCodec {
     /**

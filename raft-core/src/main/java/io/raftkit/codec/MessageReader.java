@@ -33,7 +33,7 @@ public final class MessageReader {
     /** A reader for a new connection. */
     public MessageReader() {}
 
-    /** Begins a frame of {@code length} bytes. Discards the one before it if it is incomplete. */
+    /** Begins a frame of {@code length} bytes. Discards the previous frame if that is incomplete. */
     public void begin(int length) {
         frameBytes = length;
         takenBytes = 0;

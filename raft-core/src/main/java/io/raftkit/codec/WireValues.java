@@ -92,7 +92,7 @@ final class WireValues {
         };
     }
 
-    /** No bytes for {@link ClusterId#NONE}. */
+    /** The 16 bytes of the cluster id; no bytes for {@link ClusterId#NONE}. */
     static ByteString cluster(ClusterId cluster) {
         return cluster.equals(ClusterId.NONE) ? ByteString.EMPTY : uuid(cluster.value());
     }
@@ -159,7 +159,7 @@ final class WireValues {
             case OUTCOME_CONFLICT -> Outcome.CONFLICT;
             case OUTCOME_INVALID -> Outcome.INVALID;
             case OUTCOME_UNREACHABLE -> Outcome.UNREACHABLE;
-            // A newer version may have other outcomes. This one cannot tell whether the command was applied.
+            // A newer version may have other outcomes. This version cannot tell whether the command was applied.
             case OUTCOME_UNKNOWN, UNRECOGNIZED -> Outcome.UNKNOWN;
             case OUTCOME_UNSPECIFIED -> throw new IllegalArgumentException("a proposal response has no outcome");
         };
@@ -179,7 +179,7 @@ final class WireValues {
         return new UUID(source.getLong(), source.getLong());
     }
 
-    /** Takes a supplier, because most messages are valid and need no text. */
+    /** Throws unless {@code holds}. The error text is supplied lazily, because most messages are valid. */
     static void require(boolean holds, Supplier<String> objection) {
         if (!holds) {
             throw new IllegalArgumentException(objection.get());

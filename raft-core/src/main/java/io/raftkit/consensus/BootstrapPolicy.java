@@ -5,7 +5,7 @@ import java.time.Duration;
 /**
  * When a server with empty stores may bootstrap a cluster.
  *
- * @param isAllowed false if it only ever becomes a member of an existing one
+ * @param isAllowed false if the server may only become a member of an existing cluster
  * @param listening how long a server whose member list contains only itself waits before it bootstraps, in case a
  *     member of its former cluster connects
  */

@@ -18,7 +18,7 @@ import io.raftkit.model.ClockReading;
 final class CommandClock {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    /** In nanoseconds since 1970, like the other fields. 0 until the wall clock is read. */
+    /** In nanoseconds since 1970, like {@code ceiling} and {@code floor}. 0 until the wall clock is read. */
     private long wallClock;
 
     private long ceiling;
@@ -52,7 +52,7 @@ final class CommandClock {
         skipped = millis * NANOS_PER_MILLI;
     }
 
-    /** Records a timestamp in the log. */
+    /** Raises floor and ceiling to at least {@code millis}, the timestamp of an entry in the log. */
     void logged(long millis) {
         long nanos = millis * NANOS_PER_MILLI;
         floor = Math.max(floor, nanos);

@@ -5,8 +5,8 @@ import io.raftkit.model.Levels;
 import io.raftkit.model.Proposal;
 
 /**
- * Records in the log that a command was checked, and by which version of the application (ADR 0030). From {@link
- * Levels#REVISED_RULES} on, the leader puts it at the end of the payload:
+ * Records in the log that a command was checked, and by which version of the application (ADR 0030). From
+ * {@link Levels#REVISED_RULES} on, the leader puts this stamp at the end of the payload:
  *
  * <pre>
  *   command or request of a session   Proposal.checkedBy (4 bytes)   mark (8 bytes)
@@ -29,7 +29,10 @@ public final class CommandStamp {
         return checkedBy != Proposal.UNCHECKED || endsWithMark(command);
     }
 
-    /** The log payload for a proposal: its command, plus a stamp if needed. {@code levels} are those of the entry. */
+    /**
+     * The log payload for a proposal: its command, plus a stamp if needed. {@code levels} are those active at the new
+     * entry.
+     */
     static Bytes payload(Proposal proposal, Levels levels) {
         Bytes command = proposal.command();
         if (levels.features() < Levels.REVISED_RULES || !isNeeded(command, proposal.checkedBy())) {
@@ -49,12 +52,12 @@ public final class CommandStamp {
         }
     }
 
-    /** Reads the {@link Proposal#checkedBy} from a log payload. {@code levels} are those of its entry. */
+    /** Reads the {@link Proposal#checkedBy} from a log payload. {@code levels} are those active at its entry. */
     public static int checkedBy(Bytes logged, Levels levels) {
         return isStamped(logged, levels) ? logged.intAt(logged.length() - BYTES) : Proposal.UNCHECKED;
     }
 
-    /** Removes the stamp, if any, from a log payload. {@code levels} are those of its entry. */
+    /** Removes the stamp, if any, from a log payload. {@code levels} are those active at its entry. */
     public static Bytes strip(Bytes logged, Levels levels) {
         return isStamped(logged, levels) ? logged.slice(0, logged.length() - BYTES) : logged;
     }

@@ -1,9 +1,9 @@
 package io.raftkit.consensus;
 
 /**
- * Decides when a leader sends its commit index in a message of its own.
+ * Decides when a leader sends its commit index in a message of its own (a notice).
  *
- * <p>Entries carry the commit index, so that is only needed when all entries are committed. In a quiet cluster, the
+ * <p>Entries carry the commit index, so a notice is only needed when all entries are committed. In a quiet cluster, the
  * leader then sends it at once. In a busy one, for instance with one client that writes again as soon as it has its
  * answer, the next entry is about to carry it: the leader waits a moment for that entry.
  *
@@ -14,14 +14,15 @@ package io.raftkit.consensus;
  */
 final class CommitNotices {
     /**
-     * An entry counts as quick if it follows the last commit within this time. A busy leader delays its notice this
-     * long.
+     * An entry counts as quick if it follows the last commit within this time. A leader with many quick entries in a
+     * row waits this long before it sends the commit index on its own.
      */
     static final long DELAY_NANOS = 5_000_000;
 
     /**
-     * A leader is busy after this many quick entries in a row. Clients that write again only after a follower has seen
-     * their write look the same, and are delayed once in this many writes.
+     * A leader delays sending its commit index after this many entries in a row that each followed the last commit
+     * within {@link #DELAY_NANOS}. Clients that write again only after a follower has seen their write look the same,
+     * and are delayed once in this many writes.
      */
     static final int QUICK_UNTIL_BUSY = 32;
 
@@ -49,7 +50,7 @@ final class CommitNotices {
         return quick < QUICK_UNTIL_BUSY;
     }
 
-    /** When a busy leader stops waiting for the next entry, in nanoseconds. */
+    /** When the leader stops waiting for an entry to carry the commit index; {@link #NEVER} if it is not waiting. */
     long deadline() {
         return quick < QUICK_UNTIL_BUSY || idleSince == NEVER ? NEVER : idleSince + DELAY_NANOS;
     }

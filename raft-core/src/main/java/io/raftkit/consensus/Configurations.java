@@ -25,7 +25,7 @@ final class Configurations {
 
     private final Deque<At> history = new ArrayDeque<>();
 
-    /** The members of configurations that are no longer in the log, the latest last. Not durable. */
+    /** The last {@link #MAX_FORMER} incarnations in compacted configurations, the latest last. Not durable. */
     private List<Incarnation> former = List.of();
 
     /** Adds the configurations among {@code entries}. */

@@ -26,7 +26,7 @@ public sealed interface Effect {
      * Write to the log. After a crash, a prefix of the entries may remain, but never without the hard state and the
      * truncation. The entries must be readable at once, before they are durable.
      *
-     * @param sequence counts writes and resets
+     * @param sequence the number of this write, shared with {@link ResetLog}; {@link Input.Persisted} reports it
      * @param hardState the new term and vote; null if they have not changed
      * @param truncateAfter first remove all entries after this index; {@link #NO_TRUNCATION} to remove none
      * @param entries then append these
@@ -42,7 +42,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Remove all entries; the next one follows {@code lastIncluded}. Counts as a write. */
+    /** Remove all entries; the next one follows {@code lastIncluded}. Numbered like a {@link Persist}. */
     record ResetLog(long sequence, LogId lastIncluded) implements Effect {
         @Override
         public void accept(Visitor visitor) {
@@ -138,11 +138,11 @@ public sealed interface Effect {
     enum Refusal {
         /** This server is not the leader. */
         NOT_LEADER,
-        /** A limit in bytes is reached. */
+        /** The leader's uncommitted entries would exceed {@code maxUncommittedBytes}. */
         OVERLOADED,
         /** The leader is transferring leadership. */
         TRANSFERRING,
-        /** Not all members support session requests. */
+        /** The cluster's feature level does not allow session requests yet. */
         UNSUPPORTED
     }
 
@@ -228,9 +228,10 @@ public sealed interface Effect {
     }
 
     /**
-     * This server and others were given different initial members, so that no cluster can begin.
+     * This server and other initial members were given different member lists or, if {@code areOfBackups}, were
+     * restored from different backups, so that no cluster can begin.
      *
-     * @param differences one for each member that differs; empty once all lists agree
+     * @param differences a description of each difference; empty once all lists agree
      */
     record MembersDiffer(List<String> differences, boolean areOfBackups) implements Effect {
         /** Reports differences between member lists, as opposed to differences between restored backups. */
@@ -255,7 +256,9 @@ public sealed interface Effect {
         }
     }
 
-    /** This server has no data yet, and its configured members already form a cluster that does not include it. */
+    /**
+     * This server has no data yet, and the servers in its member list already form a cluster that does not include it.
+     */
     record NotAMember(Configuration cluster) implements Effect {
         @Override
         public void accept(Visitor visitor) {

@@ -16,12 +16,12 @@ final class FailureDetector {
     private static final int MIN_TIMEOUTS = 2;
 
     /**
-     * Silence after a snapshot transfer counts this many times slower, because a state machine on the raft loop keeps
-     * its node from responding during the restore.
+     * Silence after a snapshot transfer counts this many times slower, because a state machine on the Raft core's
+     * thread keeps its node from responding during the restore.
      */
     private static final int FACTOR_AFTER_SNAPSHOT = 5;
 
-    /** How long one member has been unresponsive. Reset by each contact, and when a voter becomes a spare. */
+    /** How long one member has been unresponsive. Reset by each contact, and when it gains or loses its vote. */
     private record Silence(long lastContact, boolean isOfVoter, long nanos) {}
 
     private final Server server;
@@ -52,8 +52,9 @@ final class FailureDetector {
     }
 
     /**
-     * Whether the member has been unresponsive for {@code limit}, or will have been after another {@code aheadNanos}.
-     * Always false if the last contact was less than an election timeout ago.
+     * Whether the member has been unresponsive for {@code limit}, or will have been after another {@code aheadNanos}. A
+     * limit below two election timeouts is raised to that. Always false if the last contact was less than an election
+     * timeout ago.
      */
     boolean reaches(NodeId id, Duration limit, long aheadNanos) {
         Silence silence = lasting(id);

@@ -34,7 +34,7 @@ final class Follower extends Role {
     /** When to ask for pre-votes because the connection to the leader was closed. */
     private long suspectAt = NEVER;
 
-    /** Whether this server's log is ahead of that of a server that asked for a pre-vote. */
+    /** Whether a server with a less up-to-date log has asked for a pre-vote while no leader was heard. */
     private boolean isAheadOfCandidate;
 
     /**
@@ -61,12 +61,12 @@ final class Follower extends Role {
     }
 
     /**
-     * Starts an election with a pre-vote. While the leader's lease lasts, it waits instead: the lease forbids this
-     * server to vote for itself, too.
+     * Starts an election with a pre-vote. Waits instead if this server was quiet (it wakes the leader first), if the
+     * election timeout has grown, or while the leader's lease lasts, which forbids even a vote for itself.
      */
     @Override
     Role onDeadline() {
-        if (isQuiet) { // the leader's quiet mark is overdue, although its host is alive
+        if (isQuiet) { // the leader's next QuietMessage.Mark is overdue, although its host is alive
             wake(true);
             askAfter(HEARTBEATS_TO_WIN);
             return this;
@@ -112,7 +112,8 @@ final class Follower extends Role {
 
     /**
      * Suspects the leader if its host stops sending heartbeats, unless the leader's own messages still arrive. If no
-     * leader is known, wakes the replica on a live host, because that replica may be a quiet leader.
+     * leader is known, sends {@link QuietMessage.Wake} to a member whose host's heartbeats resume, because that member
+     * may be a quiet leader.
      */
     @Override
     public Role onHostChanged(Input.HostChanged changed) {
@@ -147,7 +148,10 @@ final class Follower extends Role {
         return isQuiet;
     }
 
-    /** Wakes up, unless the input is the leader's next quiet mark or concerns a host other than the leader's. */
+    /**
+     * Leaves the quiet state, unless the input is a {@link QuietMessage.Mark} of the current term, or reports on the
+     * connection or host of a server other than the leader.
+     */
     @Override
     void wakeFor(Input input) {
         if (!isQuiet) {
@@ -211,7 +215,8 @@ final class Follower extends Role {
     }
 
     /**
-     * Postpones this follower's own pre-vote to avoid a split vote, since all followers see a disconnection at once.
+     * If this follower suspects the leader, postpones its own pre-vote to avoid a split vote: all followers see a
+     * disconnection at once.
      */
     @Override
     Role preVoteGranted(NodeId candidate, LogId lastLog) {
@@ -447,8 +452,9 @@ final class Follower extends Role {
     }
 
     /**
-     * Whether to forward a proposal. Version declarations ignore {@code forwardProposals}: a client can contact the
-     * leader directly, but this server has no other way to declare its version.
+     * Whether to forward a proposal. This server's declarations of its application version are forwarded even if
+     * {@code forwardProposals} is off: a client can contact the leader directly, but this server has no other way to
+     * declare its version.
      */
     private boolean isForwarded(Proposal proposal) {
         return leader != null

@@ -42,7 +42,7 @@ final class Followers {
         this.server = server;
         this.reads = reads;
         configured();
-        // Only a new cluster can use the levels that its members reported at the bootstrap. Later they may be stale.
+        // Only a new cluster can use the Levels that its members reported at the bootstrap. Later they may be stale.
         if (server.log.lastIndex() <= FIRST_NO_OP_INDEX) {
             forEachPeer(
                     (id, follower) -> follower.understands(server.levelsOfFirstMembers.getOrDefault(id, Levels.NONE)));
@@ -93,14 +93,17 @@ final class Followers {
     }
 
     /**
-     * The highest levels that all members support. A member that has not reported its levels is assumed to support only
-     * those that the cluster already uses.
+     * The highest {@link Levels} that all members support. A member that has not reported any is assumed to support
+     * only those that the cluster already uses.
      */
     Levels understoodByAll() {
         return understoodBy(id -> true);
     }
 
-    /** The highest levels that the leader and the members selected by {@code counts} support. */
+    /**
+     * The highest {@link Levels} that the leader and the members selected by {@code counts} support; never lower than
+     * the active ones.
+     */
     Levels understoodBy(Predicate<NodeId> counts) {
         Levels lowest = server.levels.declared();
         for (Map.Entry<NodeId, Progress> follower : progress.entrySet()) {
@@ -126,12 +129,12 @@ final class Followers {
         return follower.isQuiet ? server.quietness.lastContact(id, follower.lastContact()) : follower.lastContact();
     }
 
-    /** Whether the follower has responded within the last election timeout. */
+    /** Whether the follower's {@link #lastContact} is less than an election timeout ago. */
     boolean isAlive(NodeId id) {
         return server.now() - lastContact(id) < server.electionTimeout();
     }
 
-    /** Whether the follower is alive, and its connection has not closed since its last response. */
+    /** Whether the follower {@link #isAlive}, and its connection has not closed since its last response. */
     boolean isReachable(NodeId id) {
         Progress follower = progress.get(id);
         return isAlive(id) && (follower == null || !follower.isDisconnected);
@@ -148,7 +151,7 @@ final class Followers {
                 : Math.min(lastContact(id), follower.diskHungSince());
     }
 
-    /** Whether the follower is reachable and stores entries. */
+    /** Whether the follower is reachable, and has not been reporting a hung disk for an election timeout or more. */
     boolean isWorking(NodeId id) {
         return isReachable(id) && server.now() - lastWorking(id) < server.electionTimeout();
     }
@@ -177,12 +180,12 @@ final class Followers {
         return id.equals(server.self) ? reads.round() : follower == null ? 0 : follower.round();
     }
 
-    /** Sends new entries to all followers whose window has room. */
+    /** Sends new entries to all followers that are below their limit of messages in flight. */
     void replicate() {
         forEachPeer(this::replicate);
     }
 
-    /** Sends to one follower as many entries as its window allows, or the snapshot if they are compacted. */
+    /** If the follower is ready, sends it a probe or all unsent entries; offers the snapshot if they are compacted. */
     void replicate(NodeId id, Progress follower) {
         if (id.equals(server.self) || !follower.isReady()) {
             return;
@@ -212,7 +215,7 @@ final class Followers {
         forEachPeer(this::heartbeat);
     }
 
-    /** Sends a heartbeat to all followers except {@code others}, and resends their unacknowledged entries. */
+    /** Sends a heartbeat to each follower that is not in {@code others}, and retries its stalled replication. */
     void heartbeatExcept(Set<NodeId> others) {
         forEachPeer((id, follower) -> {
             if (!others.contains(id)) {
@@ -272,7 +275,7 @@ final class Followers {
         send(to, follower, match, match);
     }
 
-    /** Sends again to followers that have not answered in time. */
+    /** Repeats unanswered probes and snapshot offers, and probes followers whose replication has stalled. */
     void retry() {
         forEachPeer(this::retry);
     }
@@ -309,7 +312,8 @@ final class Followers {
 
     /**
      * Whether this refusal proves that the follower's disk was rolled back, for instance to an older image. The first
-     * refusal of an acknowledged entry may be a delayed message, so it only starts a round that asks again.
+     * refusal of an acknowledged entry may be a delayed message, so it only starts a new heartbeat round; a refusal in
+     * that round or a later one is the proof.
      */
     boolean hasLostEntries(Progress follower, Message.AppendEntriesResponse response) {
         if (response.success() || !follower.isContradiction(response.previousIndex())) {

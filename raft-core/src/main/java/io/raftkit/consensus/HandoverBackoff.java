@@ -5,12 +5,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Exponential backoff for leadership transfers to preferred members, kept across terms. A member that only the leader
- * can reach never wins the election that it is asked to start. If every new leader asked it at once, elections would
- * never end.
+ * Exponential backoff for leadership transfers to preferred members (usually those of higher priority), kept across
+ * terms. A member that only the leader can reach never wins the election that it is asked to start. If every new leader
+ * asked it at once, elections would never end.
  */
 final class HandoverBackoff {
-    /** Election timeouts until a member is asked again; twice as many after each further failure. */
+    /** Election timeouts until a member is again asked to take over; doubles with each failure, up to a limit. */
     private static final int FIRST_PAUSE = 10;
 
     private static final int MAX_DOUBLINGS = 6;

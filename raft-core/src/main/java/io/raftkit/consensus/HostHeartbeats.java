@@ -13,7 +13,7 @@ public interface HostHeartbeats {
     /** Nanoseconds from the last heartbeat of the peer's host until {@code now}; {@link Long#MAX_VALUE} without one. */
     long silence(NodeId peer, long now);
 
-    /** Nanoseconds for a message to the peer's host and back, as of its last heartbeat; 0 if unknown. */
+    /** The round-trip time to the peer's host in nanoseconds, as of its last heartbeat; 0 if unknown. */
     default long roundTrip(NodeId peer) {
         return 0;
     }

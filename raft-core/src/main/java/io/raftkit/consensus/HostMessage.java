@@ -31,23 +31,24 @@ public sealed interface HostMessage extends Message {
     record Leading(int groups) implements HostMessage {}
 
     /**
-     * Asks the target host of a move to create a replica and report its progress. Sent repeatedly.
+     * Asks the host to which a replica is being moved to create a replica and report its progress. Sent repeatedly.
      *
      * @param cluster the cluster that the group must belong to
      * @param move a random number that identifies the move; negative if the target must accept the replica even when it
      *     is drained
-     * @param ticket a single-use number from an earlier {@link MoveResponse}. The target creates a replica only for a
-     *     valid ticket, so that a delayed request cannot bring back a removed replica
+     * @param ticket {@link #NO_TICKET}, or a single-use number from an earlier {@link MoveResponse}. The target creates
+     *     a replica only for a valid ticket, so that a delayed request cannot bring back a removed replica
      */
     record MoveRequest(GroupId group, ClusterId cluster, long move, long ticket) implements HostMessage {
-        /** Asks for a ticket. */
+        /** As the {@code ticket} of a request: asks the target host to issue one. */
         public static final long NO_TICKET = 0;
     }
 
     /**
      * Answers a {@link MoveRequest}.
      *
-     * @param ticket positive if the target has no replica and was asked for a ticket
+     * @param ticket a single-use number for the next request; positive if the target has no replica and was asked for
+     *     one
      * @param incarnation that of the target's replica; {@link Incarnation#UNKNOWN} if it has none yet
      * @param applied the last entry that this replica has applied
      * @param refusal why the target does not take the replica; empty if it does

@@ -24,12 +24,15 @@ final class InboundPeers {
     private final long listeningNanos;
     private final Map<NodeId, Long> calledAt = new TreeMap<>();
 
-    /** Connected hosts. They are asked too, because a leaderless replica sends nothing until its next election. */
+    /**
+     * Connected hosts. They are asked for their configuration too, because a leaderless replica sends nothing until its
+     * next election.
+     */
     private final Set<NodeId> hosts = new TreeSet<>();
 
     /**
-     * When the bootstrap delay began. Null before the first step, because the transport does not accept connections
-     * while the server recovers.
+     * When the delay of {@link BootstrapPolicy#listening} began. Null before the first step, because the transport does
+     * not accept connections while the server recovers.
      */
     private @Nullable Long listensSince;
 
@@ -77,7 +80,7 @@ final class InboundPeers {
         return server.now() - listensSince < listeningNanos;
     }
 
-    /** Whether this server has a bootstrap delay. */
+    /** Whether {@link BootstrapPolicy#listening} is above zero, so that this server delays its bootstrap. */
     boolean takeTime() {
         return listeningNanos > 0;
     }

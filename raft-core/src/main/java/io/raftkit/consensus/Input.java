@@ -109,9 +109,10 @@ public sealed interface Input {
     }
 
     /**
-     * A server has connected to this one, which belongs to no cluster.
+     * A peer has connected to this server while this server belongs to no cluster.
      *
-     * @param hasCluster false for a host, whose connection does not show whether it has a replica of this group
+     * @param hasCluster whether the peer named a cluster id. False for a host, whose connection does not show whether
+     *     it has a replica of this group
      */
     record Called(NodeId peer, boolean hasCluster) implements Input {
         @Override
@@ -130,7 +131,7 @@ public sealed interface Input {
         }
     }
 
-    /** A write to the log has failed. This server is about to stop; a leader hands over first. */
+    /** A write to the log has failed. This server is about to stop; a leader transfers leadership first. */
     record WriteFailed() implements Input {
         @Override
         public <R> R accept(Visitor<R> visitor) {

@@ -28,8 +28,8 @@ final class Leader extends Role {
     private long heartbeatAt;
 
     /**
-     * The index of the configuration by which this leader raised the cluster's levels right after its election; 0 if it
-     * did not. A read is answered only after that entry is applied.
+     * The index of the configuration by which this leader raised the cluster's {@link Levels} right after its election;
+     * 0 if it did not. A read is answered only after that entry is applied.
      */
     private long levelsIndex;
 
@@ -47,9 +47,9 @@ final class Leader extends Role {
 
     /**
      * Begins with a no-op entry of its own term. Committing it commits all entries before it (§5.4.2, §8). If the
-     * leader already knows that all members support higher levels, as the first leader of a cluster can, it also
-     * appends a configuration with those levels. Unlike a membership change, that entry need not wait for the no-op to
-     * commit, because it changes no majority.
+     * leader already knows that all members support higher {@link Levels}, as the first leader of a cluster can, it
+     * also appends a configuration with those levels. Unlike a membership change, that entry need not wait for the
+     * no-op to commit, because it changes no majority.
      */
     static Role elected(Server server) {
         Leader leader = new Leader(server);
@@ -160,7 +160,7 @@ final class Leader extends Role {
         return this;
     }
 
-    /** Sends the commit index to the followers that lack it, unless an entry will carry it. */
+    /** Once all entries are committed, sends the commit index to followers that lack it: see {@link CommitNotices}. */
     private void announceCommit() {
         if (server.commitIndex() == server.log.lastIndex() && notices.allCommitted(server.now())) {
             followers.announceCommit();
@@ -169,7 +169,8 @@ final class Leader extends Role {
 
     private void heartbeat() {
         if (marks.isQuiet() && marks.isAwaiting()) {
-            // A follower has not acknowledged the last quiet mark: its replica has stopped, or a message was lost.
+            // A follower has not acknowledged the last QuietMessage.Mark: its replica has stopped, or a message was
+            // lost.
             marks.wake();
         }
         if (marks.mayMark() && transfer.isIdle() && membership.isIdle()) {
@@ -186,8 +187,8 @@ final class Leader extends Role {
     }
 
     /**
-     * The heartbeat interval, which an overloaded host lengthens. It stays unchanged if a lease needs renewing, or if a
-     * follower is standalone, because that follower's election timeout does not grow.
+     * The heartbeat interval, which an overloaded host lengthens. It stays unchanged if the configuration has a lease,
+     * or if a reachable follower does not run on a host, because that follower's election timeout does not grow.
      */
     private long heartbeatInterval() {
         boolean isLonger = server.quietness.heartbeatFactor() > 1
@@ -212,7 +213,7 @@ final class Leader extends Role {
     public Role onQuietMessage(QuietMessage message) {
         if (message instanceof QuietMessage.Acknowledgement answer && marks.acknowledged(server.sender(), answer)) {
             if (!membership.isIdle()) {
-                wake(); // a configuration change is due, for example because the follower now supports higher levels
+                wake(); // a configuration change is due, for example because the follower now supports higher Levels
             } else if (!marks.isAwaiting()) {
                 heartbeatAt = marks.rest();
             }
@@ -461,7 +462,10 @@ final class Leader extends Role {
         return this;
     }
 
-    /** Ignores this leader's own old join request: its refusal would come back here as another request. */
+    /**
+     * Handles a join request, unless it is an old one of this leader itself: its refusal would come back here as
+     * another request.
+     */
     @Override
     public Role onJoin(Message.Join message) {
         if (!message.applicant().id().equals(server.self)) {
@@ -504,7 +508,7 @@ final class Leader extends Role {
         return this;
     }
 
-    /** This server is about to stop: a follower that has all entries takes over at once. */
+    /** Steps down, because this server is about to stop. Asks a voter that has all entries, if any, to take over. */
     @Override
     public Role onWriteFailed(Input.WriteFailed failed) {
         transfer.handOver();

@@ -10,7 +10,7 @@ import java.util.TreeSet;
  * keep the group awake.
  */
 final class LeaderQuiescence {
-    /** Heartbeat intervals without a new entry before the first mark. */
+    /** Heartbeat intervals without a new entry before the first {@link QuietMessage.Mark}. */
     private static final int IDLE_HEARTBEATS = 3;
 
     private static final long NO_ROUND = -1;
@@ -19,13 +19,16 @@ final class LeaderQuiescence {
     private final Followers followers;
     private final ReadRounds reads;
 
-    /** The followers that were sent a mark in this term. Any of them may be quiet. */
+    /** The followers that were sent a {@link QuietMessage.Mark} in this term. Any of them may be quiet. */
     private final Set<NodeId> marked = new TreeSet<>();
 
-    /** The followers that have not acknowledged the marks of {@link #round}. */
+    /** The followers that have not acknowledged the {@link QuietMessage.Mark} of {@link #round}. */
     private final Set<NodeId> awaited = new TreeSet<>();
 
-    /** The round of the current marks. Waking ends it: a late acknowledgement makes no follower quiet. */
+    /**
+     * The heartbeat round of the current {@link QuietMessage.Mark}. Reset when the leader wakes, so that a late
+     * acknowledgement makes no follower quiet.
+     */
     private long round = NO_ROUND;
 
     private long appendedAt;
@@ -41,7 +44,7 @@ final class LeaderQuiescence {
         return isQuiet;
     }
 
-    /** Whether a follower has not acknowledged the latest marks. */
+    /** Whether a follower has not acknowledged the latest {@link QuietMessage.Mark}. */
     boolean isAwaiting() {
         return !awaited.isEmpty();
     }
@@ -51,8 +54,8 @@ final class LeaderQuiescence {
     }
 
     /**
-     * Whether the leader may announce quiescence: no entry or read is recent or pending, and each reachable follower is
-     * up to date and runs on a host that sends heartbeats.
+     * Whether the leader may send a {@link QuietMessage.Mark}: no entry is recent, no entry or read is pending, a
+     * majority is reachable, and each reachable follower is up to date and runs on a host that sends heartbeats.
      */
     boolean mayMark() {
         long idleTime = IDLE_HEARTBEATS * server.config.heartbeatInterval().toNanos();
@@ -68,8 +71,9 @@ final class LeaderQuiescence {
     }
 
     /**
-     * Sends a mark to the reachable followers, and an ordinary heartbeat to the others. Marks are repeated in the same
-     * round until the leader is quiet, because an answer may take longer than a heartbeat interval.
+     * Sends a {@link QuietMessage.Mark} to the reachable followers, and an ordinary heartbeat to the others. Marks are
+     * repeated in the same round until the leader is quiet, because an answer may take longer than a heartbeat
+     * interval.
      */
     void mark() {
         if (round == NO_ROUND || isQuiet) {
@@ -85,8 +89,8 @@ final class LeaderQuiescence {
 
     /**
      * Records the answer of a follower that has become quiet, and returns whether it was awaited. A late answer still
-     * counts as contact: if the leader is woken after each mark that it sends, late answers are the only responses that
-     * it gets.
+     * counts as contact: if the leader is woken after each {@link QuietMessage.Mark} that it sends, late answers are
+     * the only responses that it gets.
      */
     boolean acknowledged(NodeId from, QuietMessage.Acknowledgement answer) {
         Progress follower = followers.get(from);
@@ -106,7 +110,7 @@ final class LeaderQuiescence {
         return true;
     }
 
-    /** Becomes or stays quiet, and returns when the next marks are due. */
+    /** Becomes or stays quiet, and returns when the next {@link QuietMessage.Mark} is due. */
     long rest() {
         long next = isQuiet ? server.quietness.nextMarkAt() : server.quietness.firstMarkAt();
         isQuiet = true;

@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds a leader that does not contact this server. This server asks the members that it knows for their configuration,
- * and contacts the others in it. Three kinds of servers need that:
+ * and contacts the servers in it that it does not know. Three kinds of servers need that:
  *
  * <ul>
- *   <li>One that has moved, while the leader has joined in its absence. Neither of the two knows the other's address;
- *       the connection tells the leader where this server is.
+ *   <li>One whose address has changed, while the leader has joined in its absence. Neither of the two knows the other's
+ *       address; the connection tells the leader where this server is.
  *   <li>A learner or observer that has missed its removal. It asks for no pre-votes, so only the leader's answer to
  *       this search tells it.
  *   <li>One that must join again: the entry that added it was lost with its leader, or it was removed and is set to
@@ -52,12 +52,12 @@ final class LeaderSearch {
 
     private long admittingIndex;
 
-    /** Whether the leader has shown in this search that the join was lost. */
+    /** Whether the leader has shown in this search that the entry that added this server was lost. */
     private boolean isJoinLost;
 
     /**
-     * Whether the previous search showed that the join was lost. Older evidence is ignored, because the server may have
-     * been added and removed since.
+     * Whether the previous search showed that the entry that added this server was lost. Older evidence is ignored,
+     * because the server may have been added and removed since.
      */
     private boolean repeatsJoin;
 
@@ -83,7 +83,10 @@ final class LeaderSearch {
         return admittingIndex;
     }
 
-    /** Called for each new configuration in the log. A repeated join may get a lower index than the lost one. */
+    /**
+     * Called for each new configuration in the log. If the entry that added this server was lost, the entry that adds
+     * it again may have a lower index.
+     */
     void configured() {
         if (hasAskedAgain && server.configuration().names(server.self, server.incarnation)) {
             admittingIndex = Math.min(admittingIndex, server.configurationIndex());
@@ -181,8 +184,8 @@ final class LeaderSearch {
     }
 
     /**
-     * Whether to repeat the join request. A replica on a host needs no proof that its join was lost, because its leader
-     * refuses replicas that were removed.
+     * Whether to repeat the join request. A replica on a host needs no proof that the entry that added it was lost,
+     * because its leader refuses replicas that were removed.
      */
     private boolean asksToJoin() {
         boolean leaderDecides =

@@ -131,8 +131,9 @@ final class LeadershipTransfer {
     }
 
     /**
-     * A reachable voter with a higher priority than this leader, or with any priority if this leader is behind. It may
-     * lack uncommitted entries: under load, every follower lacks some.
+     * A reachable voter with a higher priority than this leader, or with any priority if this leader's state machine is
+     * far behind its log. The voter must have all committed entries and must not be far behind itself. It may lack
+     * uncommitted entries: under load, every follower lacks some.
      */
     private Optional<NodeId> preferred() {
         return server.quorum().voters().stream()
@@ -164,7 +165,7 @@ final class LeadershipTransfer {
         server.outbox.send(target, new Message.TimeoutNow(server.currentTerm()));
     }
 
-    /** Sends TimeoutNow to a voter that has all entries, if there is one: this server is about to step down. */
+    /** Sends TimeoutNow to the {@link #best()} voter if it has all entries: this server is about to step down. */
     void handOver() {
         best().filter(this::isUpToDate).ifPresent(this::sendTimeoutNow);
     }
@@ -190,8 +191,8 @@ final class LeadershipTransfer {
     }
 
     /**
-     * Starts a transfer if this leader's disk does not respond or another member is preferred. Called with every
-     * heartbeat.
+     * Starts a transfer if this leader's disk does not respond or there is a {@link #preferred} voter. Called with
+     * every heartbeat.
      *
      * @return whether this server must step down
      */

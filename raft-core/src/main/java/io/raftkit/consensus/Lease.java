@@ -53,7 +53,7 @@ final class Lease {
         countsFrom = null;
     }
 
-    /** Extends the lease by the rounds that a majority has answered. */
+    /** Lets the lease count from the start of the latest heartbeat round that a majority has answered. */
     void answered() {
         if (rounds.isEmpty()) {
             return;

@@ -7,12 +7,15 @@ import java.util.List;
 
 /** The feature level and application version that a server supports, and those that it allows to be activated. */
 final class LocalLevels {
-    /** The first byte of {@code SessionRequest.Declare}. The core reads nothing else of such requests. */
+    /**
+     * The first byte of {@code SessionRequest.Declare}. That request declares an application version; the core reads no
+     * more of it.
+     */
     private static final byte DECLARE = 8;
 
     private final Levels supported;
 
-    /** The supported levels, with application version 0 while the version is withheld. */
+    /** The supported {@link Levels}, with application version 0 while the version is withheld. */
     private Levels declared;
 
     private int versionLimit = Integer.MAX_VALUE;
@@ -31,7 +34,7 @@ final class LocalLevels {
         return limited(declared);
     }
 
-    /** The highest levels with which a new cluster may begin. */
+    /** The highest {@link Levels} with which a new cluster may begin. */
     Levels ofFirstMember() {
         return limited(supported);
     }

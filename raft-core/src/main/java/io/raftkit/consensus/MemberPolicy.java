@@ -8,7 +8,7 @@ import java.time.Duration;
 /**
  * The changes of members that a leader makes without a request.
  *
- * @param keepVoters the number of voters beyond which learners stay spares; 0 for no limit and no swaps
+ * @param keepVoters the number of voters beyond which learners stay spares; 0 for no limit and no replacement of voters
  * @param replaceAfter how long a voter must be unresponsive before it is swapped with a spare
  * @param removeAfter how long a spare or an observer must be unresponsive before it is removed; zero if not set
  */
@@ -31,7 +31,10 @@ public record MemberPolicy(int keepVoters, Duration replaceAfter, Duration remov
         }
     }
 
-    /** How many learners may become voters without a swap; negative if there are too many voters. */
+    /**
+     * How many learners may become voters without replacing a voter; negative if there are too many voters, and
+     * {@link Integer#MAX_VALUE} if {@code keepVoters} is 0.
+     */
     public int freePlaces(Configuration configuration) {
         return keepVoters > 0 ? keepVoters - configuration.voters().size() : Integer.MAX_VALUE;
     }
@@ -44,8 +47,8 @@ public record MemberPolicy(int keepVoters, Duration replaceAfter, Duration remov
     }
 
     /**
-     * Whether the member may be removed for being unresponsive. A learner that is no spare may not: it could be a
-     * former voter that has lost its data and is still needed.
+     * Whether the member is an observer or a spare, which may be removed for being unresponsive. Any other learner may
+     * not: it could be a former voter that has lost its data and is still needed.
      */
     public boolean isDispensable(Member member, Configuration configuration) {
         return member.suffrage() == Suffrage.OBSERVER || isSpare(member, configuration);

@@ -68,8 +68,8 @@ final class Membership {
 
     /**
      * Starts a change that an administrator requested, if it is valid and no other change is under way. The request is
-     * still valid if only the levels have risen since the configuration that it expects: the leader raises them on its
-     * own, and the change keeps them.
+     * still valid if only the {@link Levels} have risen since the configuration that it expects: the leader raises them
+     * on its own, and the change keeps them.
      */
     void change(Input.ChangeMembership change) {
         Configuration current = server.configuration();
@@ -109,7 +109,10 @@ final class Membership {
         return new Configuration(current.clusterId(), members, List.of(), target.leaseMillis(), current.levels());
     }
 
-    /** Takes the next step of a change, if the one before is committed. */
+    /**
+     * Takes the next step of a requested change or of the {@link MemberPolicy}, once the current configuration and an
+     * entry of this term are committed.
+     */
     void advance() {
         if (!isReady()) {
             return;
@@ -176,8 +179,8 @@ final class Membership {
 
     /**
      * Adds the new voters of {@code target} to the current configuration as observers. A member whose incarnation has
-     * changed replaces its former entry here, in a step of its own: in a joint configuration, its votes would count for
-     * both incarnations.
+     * changed replaces its former incarnation here, in a step of its own: in a joint configuration, its votes would
+     * count for both incarnations.
      */
     private static Configuration staged(Configuration target, Configuration current) {
         Configuration staged = current;
@@ -219,7 +222,10 @@ final class Membership {
         return Quorum.of(target).holds(followers::isAlive);
     }
 
-    /** Removes the servers that the change has added. A former voter that has lost its data stays an observer. */
+    /**
+     * Fails the request, and removes the servers that the change has added. A former voter that has lost its data stays
+     * an observer.
+     */
     private void giveUp(Pending change, Configuration current, String why) {
         refuse(change.request(), Effect.Failure.UNREACHABLE, why);
         pending = null;
@@ -259,7 +265,10 @@ final class Membership {
         }
     }
 
-    /** Checks whether a change can continue or must be given up. Called with every heartbeat. */
+    /**
+     * Continues or gives up a change, records this leader's new address if it has one, and raises the {@link Levels} if
+     * possible. Called with every ordinary heartbeat, and with every {@link QuietMessage.Mark}.
+     */
     void tick() {
         catchingUp.keySet().removeIf(id -> pending == null && !followers.isAlive(id));
         advance();
@@ -367,9 +376,9 @@ final class Membership {
     }
 
     /**
-     * Makes sure that the cluster may use a feature, and replicates the new level if it has not done so before.
+     * Raises the cluster's feature level to at least {@code feature}, if it is lower and can be raised now.
      *
-     * @return whether it may: it did before, or every member supports the feature and no other change is under way
+     * @return whether that level is active: it was before, or every member supports it and no other change is under way
      */
     boolean use(int feature) {
         if (server.configuration().levels().features() < feature && isFree()) {
@@ -382,8 +391,9 @@ final class Membership {
     }
 
     /**
-     * The current configuration with the levels that all members support, if those should be activated automatically.
-     * Feature level 1 waits until a session or a version of the application needs it, because it changes all snapshots.
+     * The current configuration with the {@link Levels} that all members support, if those are higher and should be
+     * activated automatically. {@link Levels#SESSIONS} alone waits until a session or a version of the application
+     * needs it, because it changes all snapshots.
      */
     Optional<Configuration> withHigherLevels() {
         Configuration current = server.configuration();
@@ -416,7 +426,10 @@ final class Membership {
         }
     }
 
-    /** Handles a message from a server whose disk may be empty. The answer repeats the nonce, if there is one. */
+    /**
+     * Compares the incarnation of a server whose disk may be empty with the recorded one, and answers with the
+     * configuration and the server's {@code nonce}.
+     */
     void introduced(NodeId from, Incarnation incarnation, long nonce) {
         Member member = server.configuration().member(from).orElse(null);
         if (member != null && member.incarnation().equals(Incarnation.UNKNOWN)) {
@@ -435,7 +448,8 @@ final class Membership {
      *
      * <p>If no configuration that this leader remembers names the server's incarnation, the leader sends two reports:
      * first with the index of the oldest configuration that it remembers, then with the current index. A server that
-     * was added after the first index learns from it that its join was lost, and ignores the second report.
+     * was added after the first index learns from it that the entry that added it was lost, and ignores the second
+     * report.
      */
     void reportRemoval(NodeId searching, Incarnation incarnation) {
         if (isReady() && server.quorum().holds(followers::isAlive) && server.isRemoved(searching)) {

@@ -151,7 +151,8 @@ public sealed interface Message
      * @param previousIndex the request's, which identifies the request that a refusal answers
      * @param sender the follower's incarnation
      * @param address the follower's address if the configuration in its log names another; else empty
-     * @param levels the levels that the follower supports, if they are higher than those in use; else none
+     * @param levels the feature level and application version that the follower supports, if either is higher than the
+     *     active one; else {@link Levels#NONE}
      * @param wantsSessions whether a client of the follower needs sessions, which the cluster does not use yet
      * @param isBehind whether the follower's state machine is far behind its log, so that it should not lead
      * @param diskMicros how long the response has waited for the follower's disk, in microseconds. A response that has
@@ -171,7 +172,9 @@ public sealed interface Message
             boolean isBehind,
             long diskMicros)
             implements Counted {
-        /** The response of a follower whose address has not changed. */
+        /**
+         * A response that reports nothing extra: no address, {@link Levels#NONE}, both flags false, and no disk time.
+         */
         public AppendEntriesResponse(
                 long term, long round, boolean success, LogId match, long previousIndex, Incarnation sender) {
             this(term, round, success, match, previousIndex, sender, "", Levels.NONE, false, false, 0);
@@ -182,7 +185,7 @@ public sealed interface Message
             return with(other, diskMicros);
         }
 
-        /** This response after it has waited for the disk. */
+        /** This response with {@code diskMicros} set to {@code micros}. */
         AppendEntriesResponse afterDisk(long micros) {
             return with(round, micros);
         }
@@ -310,7 +313,8 @@ public sealed interface Message
      * @param request the id of the forwarded request
      * @param outcome how it ended
      * @param index the index of its entry if it was applied, else 0
-     * @param result the state machine's result if it was applied; for a change that was refused, the reason in UTF-8
+     * @param result the state machine's result if it was applied; for a {@link Change} that was refused, the reason in
+     *     UTF-8
      * @param leader the leader, if the responding server is not the leader and knows it
      */
     record ProposalResponse(
@@ -331,7 +335,7 @@ public sealed interface Message
         APPLIED,
         /** Never appended: the server is not the leader. */
         NOT_LEADER,
-        /** Never appended: a limit in bytes is reached. */
+        /** Never appended: the leader is overloaded, for example with uncommitted entries. */
         OVERLOADED,
         /** Never appended: the leader's disk is full. */
         DISK_FULL,
@@ -345,11 +349,11 @@ public sealed interface Message
         RESULT_TOO_LONG,
         /** Never appended: not all members support the kind of command. */
         UNSUPPORTED,
-        /** A change without effect: the configuration has changed since, or another change is under way. */
+        /** A {@link Change} had no effect: it expected an older configuration, or another change is in progress. */
         CONFLICT,
-        /** A change without effect: it is not possible. */
+        /** A {@link Change} had no effect: it is invalid. */
         INVALID,
-        /** A change without effect: a server that it needs does not respond. */
+        /** A {@link Change} had no effect: a server that it needs does not respond or does not keep up. */
         UNREACHABLE
     }
 
@@ -384,7 +388,8 @@ public sealed interface Message
     }
 
     /**
-     * A server with an empty log sends its incarnation. So does one that has moved and finds no leader.
+     * A server with an empty log sends its incarnation. So does one that searches for the leader (see
+     * {@code LeaderSearch}).
      *
      * @param incarnation the sender's
      * @param proposed the cluster that it proposes to bootstrap; {@link ClusterId#NONE} until it knows the incarnations
@@ -394,7 +399,8 @@ public sealed interface Message
      * @param echo the last nonce that the sender has received from the receiver, or 0. If it is the receiver's current
      *     one, this message was sent after the receiver's last change of proposal.
      * @param members the initial members as the sender's user has named them; empty from versions without this field
-     * @param levels those that the sender supports; {@link Levels#NONE} from versions without this field
+     * @param levels the feature level and application version that the sender supports; {@link Levels#NONE} from
+     *     versions without this field
      */
     record Introduce(
             Incarnation incarnation, ClusterId proposed, long nonce, long echo, List<Endpoint> members, Levels levels)
@@ -403,7 +409,7 @@ public sealed interface Message
             members = List.copyOf(members);
         }
 
-        /** The message as versions without levels send it. */
+        /** The message with {@link Levels#NONE}, as RaftKit versions without feature levels send it. */
         public Introduce(Incarnation incarnation, ClusterId proposed, long nonce, long echo, List<Endpoint> members) {
             this(incarnation, proposed, nonce, echo, members, Levels.NONE);
         }
@@ -444,23 +450,23 @@ public sealed interface Message
     }
 
     /**
-     * A server with an empty log asks to join the cluster, or to be a member again. Followers forward the message to
-     * the leader (diss. 4.4). A member that refuses sends it back with the reason.
+     * A server asks to join the cluster, or to be a member again. Followers forward the message to the leader (diss.
+     * 4.4). A member that refuses sends it back with the reason.
      *
      * @param applicant the server that asks to join
      * @param proof shows the members that it may join, see {@code Admission}; may be empty
      * @param refusal why a member refuses; empty in a request
-     * @param levels the levels that the server supports
+     * @param levels the feature level and application version that the server supports
      * @param returns whether the server asks only to be re-added, as a member that has lost its data: if it is no
      *     longer a member, it is not added
      */
     record Join(Member applicant, Levels levels, Bytes proof, String refusal, boolean returns) implements Message {
-        /** A request of a new server, without a proof. */
+        /** A request of a new server, with an empty {@code proof} and {@link Levels#NONE}. */
         public Join(Member applicant) {
             this(applicant, Levels.NONE, Bytes.EMPTY, "", false);
         }
 
-        /** The same request with a proof. */
+        /** The same request with {@code otherProof} as its evidence that the server may join. */
         public Join with(Bytes otherProof) {
             return new Join(applicant, levels, otherProof, refusal, returns);
         }
@@ -527,7 +533,7 @@ public sealed interface Message
             return checksums.length() / Long.BYTES;
         }
 
-        /** The checksum of a run, counted from 0. */
+        /** The checksum at position {@code run}, counted from 0. Each covers a range of consecutive entries. */
         public long checksum(int run) {
             return checksums.longAt(run * Long.BYTES);
         }
@@ -539,8 +545,8 @@ public sealed interface Message
     }
 
     /**
-     * Asks a member for a snapshot that replaces the sender's state, but not its log. A member whose own state is in
-     * doubt does not answer.
+     * Asks a member for a snapshot that replaces the sender's state, but not its log. A member whose own state may be
+     * wrong does not answer.
      *
      * @param minIndex an entry that the snapshot must contain; 0 asks only whether the member would give one
      */

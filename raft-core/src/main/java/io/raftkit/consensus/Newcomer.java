@@ -42,11 +42,14 @@ import org.jspecify.annotations.Nullable;
  * changes with its proposal, and the others repeat it. A proposal or an answer counts only if it repeats the receiver's
  * current nonce: then it was sent after the receiver's last change of proposal.
  *
- * <p>{@link InboundPeers} describes a server that lists only itself, {@link RestoredMembers} those that begin from a
- * backup.
+ * <p>{@link InboundPeers} describes a server that lists only itself, and {@link RestoredMembers} the servers that begin
+ * from a backup.
  */
 final class Newcomer extends Role {
-    /** The leader re-adds this server after a minute at the earliest, so it need not ask with every heartbeat. */
+    /**
+     * This server asks to be re-added once per this many {@link Message.Introduce} rounds. That is often enough,
+     * because the leader re-adds a member that lost its data after a minute at the earliest.
+     */
     private static final int INTRODUCTIONS_PER_REQUEST = 10;
 
     private final List<Endpoint> members;
@@ -77,7 +80,10 @@ final class Newcomer extends Role {
     /** The last cluster that was reported for not having this server as a member. Prevents a repeated report. */
     private ClusterId foreign = ClusterId.NONE;
 
-    /** Never 0. Begins with a random number, so that it differs from all nonces sent before a restart. */
+    /**
+     * Changes with each new proposal, and is never 0. Begins with a random number, so that it differs from all nonces
+     * sent before a restart.
+     */
     private long nonce;
 
     private long introduceAt;
@@ -87,7 +93,7 @@ final class Newcomer extends Role {
     /** Whether this server's own stores show that it has lost its data, rather than only another server's answer. */
     private boolean isLossStored;
 
-    /** How often this server has introduced itself since it detected that it has lost its data. */
+    /** The rounds of {@link Message.Introduce} since this server began to ask to be re-added. */
     private int introductions;
 
     private Newcomer(Server server, List<Endpoint> members, Message.@Nullable Join request, BootstrapPolicy founding) {
@@ -130,8 +136,9 @@ final class Newcomer extends Role {
     }
 
     /**
-     * The join request; null for an initial member. A server that knows no members, such as the target of a move, waits
-     * until a leader adds it. Its request cannot add it, because a delayed copy could undo a later removal.
+     * The join request; null for an initial member. A server that knows no members, such as a replica that is being
+     * moved to this host, waits until a leader adds it. Its request cannot add it, because a delayed copy could undo a
+     * later removal.
      */
     private static Message.@Nullable Join request(Server server, RecoveredState state) {
         boolean waits = state.members().size() == 1;
@@ -160,8 +167,9 @@ final class Newcomer extends Role {
     }
 
     /**
-     * The delay until the next introduction. An initial member on a host backs off, because thousands of groups may
-     * wait for the same host. This does not delay the bootstrap: the last member to start introduces itself at once.
+     * The delay until the next {@link Message.Introduce}. An initial member on a host backs off, because thousands of
+     * groups may wait for the same host. This does not delay the bootstrap: the last member to start introduces itself
+     * at once.
      */
     private long nextPause() {
         boolean slowsDown = server.quietness.hasHost() && request == null && !hasLostData && !callers.takeTime();
@@ -169,7 +177,7 @@ final class Newcomer extends Role {
         return pause;
     }
 
-    /** Sends a request to be re-added to each member in turn. The member forwards it to the leader. */
+    /** Asks one member, the next one at each call, to re-add this server. The member forwards that to the leader. */
     private void askToReturn() {
         List<NodeId> others = others();
         if (!others.isEmpty()) {
@@ -214,8 +222,9 @@ final class Newcomer extends Role {
     }
 
     /**
-     * A server that wants to join keeps asking, even if a cluster knows another incarnation of it. That may be a former
-     * cluster, from which the one to join was recovered. A leader that knows the server does not add it twice.
+     * Sends the peer {@link Message.Introduce}, the join request, or both. A server that wants to join keeps asking,
+     * even if a cluster knows another incarnation of it. That may be a former cluster, from which the one to join was
+     * recovered. A leader that knows the server does not add it twice.
      */
     private void introduceTo(NodeId peer) {
         if (request == null || hasLostData) {
@@ -237,7 +246,7 @@ final class Newcomer extends Role {
 
     /**
      * Sends this server's incarnation to a leader that is not among the members that the user has named. Such a leader
-     * has joined the cluster later, and would otherwise never learn it.
+     * has joined the cluster later, and would otherwise never learn the incarnation.
      */
     void heardFromLeader(NodeId from, Message.OfTerm message) {
         calledBy(from);
@@ -250,7 +259,7 @@ final class Newcomer extends Role {
     /**
      * Learns the sender's incarnation and proposal. Sends a new nonce back at once, because the sender counts only
      * messages that repeat its current nonce. A late message of a former incarnation changes this server's proposal,
-     * but only until the current one answers.
+     * but only until the current incarnation answers.
      */
     @Override
     public Role onIntroduce(Message.Introduce message) {
@@ -430,7 +439,10 @@ final class Newcomer extends Role {
         }
     }
 
-    /** Reports the loss once. This server continues to send its incarnation, because it may be added again. */
+    /**
+     * Reports once that this server has lost its data. This server continues to send its incarnation, because it may be
+     * added again.
+     */
     private void lostData(Incarnation known) {
         if (!hasLostData) {
             hasLostData = true;
@@ -449,8 +461,8 @@ final class Newcomer extends Role {
     }
 
     /**
-     * Whether this server may bootstrap a cluster: not if it has asked to join, has lost its data, or has been in a
-     * later term.
+     * Whether this server may bootstrap a cluster: not if its {@link BootstrapPolicy} forbids it, or if it has asked to
+     * join, has lost its data, has been in a later term, or lists only itself and has found a cluster.
      *
      * <p>On a host, a reported loss may come from the last replica of a deleted group of the same name. The new group
      * begins once all its members are empty and agree, as a standalone node's cluster does after a restart.

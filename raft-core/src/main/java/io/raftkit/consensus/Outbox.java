@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class Outbox {
     static final long NANOS_PER_MICRO = 1000;
 
-    /** A message that waits for a write since {@code at}. */
+    /** A message that has waited since the time {@code at} for the write {@code sequence} to become durable. */
     private record Held(long sequence, Effect.Send send, long at) {}
 
     /** A pending write: when it began, and the last entry of the current log that it makes durable. */
@@ -65,7 +65,7 @@ final class Outbox {
         return writes.isEmpty() ? 0 : now - writes.getFirst().at();
     }
 
-    /** Nanoseconds for which writes have been pending and none has completed. A backlog alone does not raise this. */
+    /** Nanoseconds for which writes have been pending and none has completed; 0 if none is pending. */
     long timeWithoutProgress() {
         return writes.isEmpty() ? 0 : now - Math.max(writes.getFirst().at(), lastWrittenAt);
     }

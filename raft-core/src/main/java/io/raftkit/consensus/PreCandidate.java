@@ -21,7 +21,7 @@ final class PreCandidate extends Role {
         deadline = server.electionDeadline();
     }
 
-    /** Asks all voters, including itself, for a pre-vote. */
+    /** Asks all voters, including itself, for a pre-vote. Returns a follower if this server may not campaign. */
     static Role ask(Server server) {
         return ask(server, server.mayCampaign(), false);
     }
@@ -34,7 +34,7 @@ final class PreCandidate extends Role {
         return ask(server, server.mayCampaign(), true);
     }
 
-    /** Asks even if this server is not a voter. */
+    /** Asks for pre-votes even if this server is not a voter, provided that {@link Server#isFitToLead} holds. */
     static Role askAsNonVoter(Server server) {
         return ask(server, server.isFitToLead(), false);
     }
@@ -72,8 +72,8 @@ final class PreCandidate extends Role {
     }
 
     /**
-     * Two servers that ask at the same moment would grant each other's pre-votes and split the vote. This server
-     * becomes a follower again if the other's log is more up-to-date or its ID is larger.
+     * Two servers that ask at the same moment would grant each other's pre-votes and split the vote. So if this server
+     * asked after a disconnection, it becomes a follower again if the other has a more up-to-date log or a larger id.
      */
     @Override
     Role preVoteGranted(NodeId candidate, LogId lastLog) {

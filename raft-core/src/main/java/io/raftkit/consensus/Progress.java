@@ -8,8 +8,8 @@ import io.raftkit.model.Levels;
  *
  * <p>Always {@code 0 <= matchIndex < nextIndex}. In state {@code PROBE}, one AppendEntries at a time finds the entry up
  * to which both logs agree. After the first success, the follower is in state {@code REPLICATE}: {@code nextIndex} runs
- * ahead of the responses, as far as the window allows. A follower that needs compacted entries is in state {@code
- * SNAPSHOT}.
+ * ahead of the responses, by at most {@code window} batches of entries. A follower that needs compacted entries is in
+ * state {@code SNAPSHOT}.
  */
 final class Progress {
     /** How the leader brings the follower up to date. */
@@ -54,7 +54,7 @@ final class Progress {
     /** The last round of heartbeats that the follower has answered. */
     private long round;
 
-    /** The supported levels that the follower last reported. It may have restarted with an older version. */
+    /** The supported {@link Levels} that the follower last reported. It may have restarted with an older version. */
     private Levels levels = Levels.NONE;
 
     /** Whether the follower last reported that its state machine is far behind its log. */
@@ -72,13 +72,18 @@ final class Progress {
      */
     final WarmUp warmUp = new WarmUp();
 
-    /** Whether the follower has acknowledged a quiet mark, so that its host's heartbeats count as contact. */
+    /**
+     * Whether the follower has acknowledged a {@link QuietMessage.Mark}, so that its host's heartbeats count as
+     * contact.
+     */
     boolean isQuiet;
 
     /** The highest commit index that the messages sent to the follower allow it to reach. They may be lost. */
     long announcedCommit;
 
-    /** The round since which a refusal of an entry up to {@code doubtedIndex} proves that the follower lost it. */
+    /**
+     * The first heartbeat round in which refusing an entry up to {@code doubtedIndex} proves that the follower lost it.
+     */
     private long doubtedSince = Long.MAX_VALUE;
 
     private long doubtedIndex;
@@ -247,8 +252,8 @@ final class Progress {
     }
 
     /**
-     * Whether the follower has lost entries that it acknowledged: its refusal answers a request that was sent after the
-     * first contradiction.
+     * Whether the follower has lost entries that it acknowledged: its refusal answers a request that was sent after its
+     * first refusal of an acknowledged entry.
      */
     boolean hasLostEntries(long previousIndex, long ofRound) {
         return ofRound >= doubtedSince && previousIndex <= doubtedIndex;

@@ -18,10 +18,12 @@ import io.raftkit.model.NodeId;
  * It never commits an entry, confirms a read or extends a lease, so a wrong beat cannot affect safety.
  */
 final class Quiescence {
-    /** Election timeouts between the marks of a quiet leader. The marks bound the effect of a lost wake-up message. */
+    /**
+     * Election timeouts between a quiet leader's {@link QuietMessage.Mark}s, which limit the effect of a lost wake-up.
+     */
     private static final int TIMEOUTS_PER_MARK = 10;
 
-    /** A quiet follower waits at least one election timeout longer for the next mark. */
+    /** Election timeouts for which a quiet follower waits for the next {@link QuietMessage.Mark}. */
     private static final int TIMEOUTS_UNTIL_OVERDUE = TIMEOUTS_PER_MARK + 2;
 
     private final Server server;
@@ -51,7 +53,10 @@ final class Quiescence {
                 && server.configuration().leaseMillis() == 0;
     }
 
-    /** Whether this server may become quiet: its log is committed and durable, and it has nothing to report. */
+    /**
+     * Whether this server may become quiet: its log is committed and durable, and it has no hung disk, lagging state
+     * machine or new address to report. Also requires {@link #isPossible}.
+     */
     boolean isIdle() {
         return isPossible()
                 && server.commitIndex() == server.log.lastIndex()
@@ -89,12 +94,15 @@ final class Quiescence {
         return server.now() - Math.min(silence, server.now() - lastMessage);
     }
 
-    /** When a leader that has just become quiet sends its next mark. Random, to spread groups that began together. */
+    /**
+     * When a leader that has just become quiet sends its next {@link QuietMessage.Mark}. Random, to spread groups that
+     * began together.
+     */
     long firstMarkAt() {
         return afterTimeouts(2 + server.random.nextInt(TIMEOUTS_PER_MARK - 1));
     }
 
-    /** An upper bound of the planned time between two marks of a quiet leader, in nanoseconds. */
+    /** An upper bound of the planned time between two {@link QuietMessage.Mark}s of a quiet leader, in nanoseconds. */
     long longestRest() {
         return TIMEOUTS_UNTIL_OVERDUE * server.electionTimeout();
     }
@@ -103,12 +111,15 @@ final class Quiescence {
         return afterTimeouts(TIMEOUTS_PER_MARK);
     }
 
-    /** The deadline for the next mark, for a follower that receives a mark now. */
+    /** The deadline for the next {@link QuietMessage.Mark}, for a follower that receives one now. */
     long markOverdueAt() {
         return afterTimeouts(TIMEOUTS_UNTIL_OVERDUE);
     }
 
-    /** Rounds down to a whole election timeout, so that the timers of many groups wake their thread once. */
+    /**
+     * The time {@code timeouts} election timeouts from now, rounded down to a multiple of the election timeout, so that
+     * the timers of many groups wake their thread once.
+     */
     private long afterTimeouts(int timeouts) {
         return (Math.floorDiv(server.now(), server.electionTimeout()) + timeouts) * server.electionTimeout();
     }

@@ -24,7 +24,7 @@ public sealed interface QuietMessage extends Message {
      * @param last the leader's last entry, which is committed, and which the follower has acknowledged
      */
     record Mark(long term, long round, LogId last) implements QuietMessage, Message.OfTerm {
-        /** This heartbeat without the mark. */
+        /** The equivalent ordinary heartbeat, which does not let the follower become quiet. */
         Message.AppendEntries heartbeat() {
             return new Message.AppendEntries(term, round, last, List.of(), last.index());
         }

@@ -39,8 +39,9 @@ public final class RaftCore {
      * @param matchIndex the last entry that is known to be durable there
      * @param silentNanos nanoseconds since its last response or, while it is quiet, the last heartbeat of its host
      * @param hasResponded whether it has responded to this leader
-     * @param levels those that it supports, if it has reported higher ones than the cluster uses
-     * @param isQuiet whether it has acknowledged a quiet mark
+     * @param levels the feature level and application version that it supports, if it has reported higher ones than the
+     *     cluster uses
+     * @param isQuiet whether it has acknowledged a {@link QuietMessage.Mark} and has not been woken since
      * @param hungNanos nanoseconds for which it has reported that its disk completes no write; otherwise 0
      */
     public record Replica(
@@ -66,7 +67,7 @@ public final class RaftCore {
 
     /**
      * The only voter has no leader to wait for, so it starts its election after one heartbeat interval. With a lease,
-     * it may have made a promise before it stopped, and waits as others do.
+     * it may have promised before it stopped not to elect another leader, so it waits for the usual election timeout.
      */
     private static long firstDeadline(Server server) {
         return server.quorum().holds(server.self::equals)
@@ -350,14 +351,16 @@ public final class RaftCore {
     }
 
     /**
-     * Hides the application version until {@link Input.VersionReleased} or a bootstrap. Call it before the first step.
+     * Reports application version 0 to other members until {@link Input.VersionReleased} or a bootstrap. Call it before
+     * the first step.
      */
     public void withholdVersion() {
         server.levels.withholdVersion();
     }
 
     /**
-     * Caps the reported application version, even after its release, to prevent an activation. Call it between steps.
+     * Caps the reported application version, even after {@link Input.VersionReleased}, so that no higher one is
+     * activated. Call it between steps.
      */
     public void limitVersion(int highest) {
         server.levels.limitVersion(highest);
@@ -382,8 +385,8 @@ public final class RaftCore {
 
     /**
      * Sets the members that have yet to declare this server's application version or schemas, and so block an upgrade.
-     * A leader uses this to remove unresponsive spares that block it. The core cannot derive these members from the
-     * levels, which show neither schemas nor a version that awaits confirmation.
+     * A leader uses this to remove unresponsive spares that block it. The core cannot derive these members from their
+     * {@link Levels}, which show neither schemas nor a version that awaits confirmation.
      */
     public void awaitDeclarations(List<NodeId> members) {
         server.levels.await(members);
@@ -399,7 +402,10 @@ public final class RaftCore {
         return role instanceof Leader leader ? leader.followers() : List.of();
     }
 
-    /** The size of the entries that this server has appended as leader and not committed. */
+    /**
+     * The size of the entries that this server has appended as leader, and that are not yet both committed and durable
+     * here; 0 if it does not lead.
+     */
     public long uncommittedBytes() {
         return role instanceof Leader leader ? leader.uncommittedBytes() : 0;
     }

@@ -8,7 +8,7 @@ import io.raftkit.model.ClockReading;
  * leadership over.
  *
  * @param commitIndex the index that the state must have applied before it answers
- * @param countsFrom when the latest round began that a majority has answered
+ * @param countsFrom the start of the latest heartbeat round that a majority has answered
  * @param durationNanos how long the lease lasts from then on
  * @param steppedAt the monotonic clock at that step
  */

@@ -17,8 +17,8 @@ import java.util.List;
  */
 final class ReadRounds {
     /**
-     * Minimum time between the beginnings of two rounds: short compared to a network round trip, long compared to the
-     * cost of a message.
+     * Minimum time between the beginnings of two heartbeat rounds for reads, while one is unconfirmed: short compared
+     * to a network round trip, long compared to the cost of a message.
      */
     static final long MIN_INTERVAL_NANOS = 50_000;
 
@@ -42,7 +42,7 @@ final class ReadRounds {
         return round;
     }
 
-    /** Starts a round that confirms no reads. */
+    /** Starts a heartbeat round without adding reads to it, and returns its number. */
     long next() {
         return ++round;
     }
@@ -57,7 +57,7 @@ final class ReadRounds {
         return next.isEmpty() && waiting.isEmpty();
     }
 
-    /** Whether the next round must begin now. */
+    /** Whether a heartbeat round must begin now for the reads that wait for one. */
     boolean isDue(long now) {
         return !next.isEmpty() && (waiting.isEmpty() || now >= nextAt);
     }

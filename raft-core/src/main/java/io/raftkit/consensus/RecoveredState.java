@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param log the state of the log store
  * @param snapshot the latest snapshot, if any
- * @param members the members as configured by the user; used only to bootstrap a new cluster
+ * @param members the members as configured by the user; used to bootstrap or join a cluster
  * @param joinAs the suffrage with which this server asks to join an existing cluster; {@code members} are then the
  *     servers to ask. Null for a member of a new cluster
  * @param address where others reach this server, to be recorded by the leader; empty if that is not known
- * @param levels the levels that this server supports
+ * @param levels the feature level and application version that this server supports
  * @param beats the heartbeats that this server's host receives from other hosts
  * @param founding when this server may bootstrap a cluster
  */

@@ -28,7 +28,7 @@ public final class RestoredMembers {
 
     private RestoredMembers() {}
 
-    /** The configuration that replaces that of the backup. */
+    /** The placeholder configuration of a restored backup: these members, without a cluster id. */
     public static Configuration of(Snapshot backup, List<Endpoint> members) {
         Incarnation fingerprint =
                 new Incarnation(UUID.nameUUIDFromBytes(backup.encode().toByteArray()));

@@ -64,7 +64,7 @@ abstract sealed class Role implements Input.Visitor<Role>, Message.Visitor<Role>
         return new Follower(server, null, server.electionDeadline());
     }
 
-    /** RaftCore checks the deadline after every input. */
+    /** Does nothing, because {@link RaftCore} checks the deadline after every input. */
     @Override
     public final Role onTick(Input.Tick tick) {
         return this;
@@ -186,7 +186,7 @@ abstract sealed class Role implements Input.Visitor<Role>, Message.Visitor<Role>
         return this;
     }
 
-    /** Only a follower becomes quiet. For other roles, a mark is an ordinary heartbeat. */
+    /** Only a follower becomes quiet. For other roles, a {@link QuietMessage.Mark} is an ordinary heartbeat. */
     @Override
     public Role onQuietMessage(QuietMessage message) {
         return message instanceof QuietMessage.Mark mark ? onAppendEntries(mark.heartbeat()) : this;
@@ -220,8 +220,8 @@ abstract sealed class Role implements Input.Visitor<Role>, Message.Visitor<Role>
     }
 
     /**
-     * Forwards a server's own request to join to the leader. Others are dropped: two servers that take each other for
-     * the leader would send them back and forth.
+     * Forwards a join request to the leader if it comes directly from the applicant. Forwarded requests are dropped:
+     * two servers that take each other for the leader would send them back and forth.
      */
     @Override
     public Role onJoin(Message.Join message) {
@@ -318,7 +318,8 @@ abstract sealed class Role implements Input.Visitor<Role>, Message.Visitor<Role>
         }
     }
 
-    // The runtime handles the following messages: forwarded requests of clients, and pieces of snapshots.
+    // The runtime handles the following messages: forwarded requests, checksums, state and snapshot transfers, client
+    // addresses, and messages between hosts.
 
     @Override
     public final Role onForwardProposals(Message.ForwardProposals message) {

@@ -80,7 +80,7 @@ final class Server {
 
     MemberPolicy memberPolicy = MemberPolicy.NONE;
 
-    /** The levels that the other initial members reported during the bootstrap. Not durable. */
+    /** The {@link Levels} that the other initial members reported during the bootstrap. Not durable. */
     final Map<NodeId, Levels> levelsOfFirstMembers = new TreeMap<>();
 
     private boolean wantsSessions;
@@ -200,13 +200,13 @@ final class Server {
         return wantsSessions;
     }
 
-    /** The levels that this server declares, if the cluster does not use all of them yet. */
+    /** The {@link Levels} that this server declares, if higher than the active ones; otherwise {@link Levels#NONE}. */
     Levels unusedLevels() {
         return configuration().levels().covers(levels.declared()) ? Levels.NONE : levels.declared();
     }
 
     /**
-     * This server's address if the configuration names another, because the server has moved; else empty.
+     * This server's address if the configuration names another, because the address has changed; else empty.
      *
      * <p>Once recorded, the address is not compared again until the next start: an administrator may change it before
      * moving the server.
@@ -374,7 +374,7 @@ final class Server {
         adoptLatestConfiguration();
     }
 
-    /** Records the timestamp of an entry; they never go back. */
+    /** Records the timestamp of an entry, so that no later entry gets a lower one. */
     private void logged(long timestamp) {
         lastTimestamp = Math.max(lastTimestamp, timestamp);
         commandClock.logged(lastTimestamp);
@@ -455,8 +455,8 @@ final class Server {
      * member had that entry, so everything up to there is committed.
      *
      * <p>Only this server's state machine reads the earlier entries. They are never sent: they hold the configurations
-     * of the former cluster, and a new member that restarts before it has received the recovery would join that one.
-     * New members begin with a snapshot that ends at {@code index} or later.
+     * of the former cluster, and a new member that restarts before it has received the recovery would join the former
+     * cluster. New members begin with a snapshot that ends at {@code index} or later.
      */
     void continueAfterRecovery(long index) {
         commitTo(index);

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Chooses the changes that a leader makes by its {@link MemberPolicy} (ADR 0059). A spare is a learner for which no
- * voter's place is free. With three voters to keep:
+ * Chooses the changes that a leader makes by its {@link MemberPolicy} (ADR 0059). A spare is a learner that is not
+ * promoted because the cluster has enough voters. With three voters to keep:
  *
  * <pre>
  *   n1 n2 n3, learner n4  ── n3 is silent ──▶  (n1 n2 n4)+(n1 n2 n3)  ──▶  n1 n2 n4, learner n3
@@ -62,7 +62,10 @@ final class Spares {
         return next;
     }
 
-    /** Whether the member is not about to be promoted. A spare must pass a new catch-up check when it is needed. */
+    /**
+     * Whether the number of voters is limited and the member is not due for promotion. A spare must pass a new catch-up
+     * check when it is needed.
+     */
     boolean isInReserve(NodeId id) {
         return keepsVoters()
                 && candidates(0).stream().noneMatch(member -> member.id().equals(id));
@@ -116,7 +119,7 @@ final class Spares {
     }
 
     /**
-     * Whether only silent spares, including this one, block an upgrade. A spare that has never connected does not
+     * Whether only unresponsive spares, including this one, block an upgrade. A spare that has never connected does not
      * count, so that it has time to start.
      */
     private boolean holdsBackVersion(Member spare, List<Member> silent) {

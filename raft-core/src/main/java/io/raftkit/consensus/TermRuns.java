@@ -103,7 +103,7 @@ final class TermRuns {
         return index;
     }
 
-    /** The position in {@link #starts} of the run that contains {@code index}; -1 for the run of the base. */
+    /** The position in {@link #starts} of the term of entry {@code index}; -1 if that is the term of {@link #base}. */
     private int runOf(long index) {
         int low = 0;
         int high = starts.size();

@@ -13,7 +13,9 @@ final class WarmUp {
     private long endsAt = Long.MIN_VALUE;
     private long entries;
 
-    /** The server has started, or has come back, with a log that ends at {@code lastIndex}. */
+    /**
+     * Begins the warm-up period of a server that has started or reconnected with a log that ends at {@code lastIndex}.
+     */
     void begin(long lastIndex, long now) {
         entries = lastIndex;
         endsAt = now + NANOS;

@@ -66,7 +66,7 @@ public abstract class DamageRecord implements Verifier {
         watcher = task;
     }
 
-    /** Whether a node uses the store, and repairs its damage. */
+    /** Whether {@link #onDamage} was called, which shows that a node uses the store and repairs its corruption. */
     public final boolean isWatched() {
         return watcher != null;
     }
@@ -76,7 +76,7 @@ public abstract class DamageRecord implements Verifier {
         return setAsideIn(directory);
     }
 
-    /** The directories with damaged files in the directory of a store, which may be missing. */
+    /** The {@code damaged-N} subdirectories of a store's directory; empty if that directory does not exist. */
     public static List<Path> setAsideIn(Path directory) throws IOException {
         return entriesOf(directory).stream()
                 .filter(entry -> String.valueOf(entry.getFileName()).startsWith(PREFIX))

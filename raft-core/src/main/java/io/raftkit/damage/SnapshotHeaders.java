@@ -17,7 +17,7 @@ public interface SnapshotHeaders {
     /**
      * An intact header.
      *
-     * @param node the node that wrote the file; null, like {@code group}, if a tool or an early release did
+     * @param node the node that wrote the file; null, like {@code group}, if a tool or an early release wrote it
      * @param incarnation the incarnation of that node's log, which may be unknown
      */
     record Header(
@@ -27,7 +27,7 @@ public interface SnapshotHeaders {
             @Nullable NodeId node,
             Incarnation incarnation) {
 
-        /** The position as a snapshot without content. */
+        /** A {@link Snapshot} with this header's metadata, and with size and checksum 0. */
         public Snapshot position() {
             return new Snapshot(metadata, 0, 0);
         }

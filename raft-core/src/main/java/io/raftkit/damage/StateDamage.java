@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>If the state cannot even be opened, there is no state machine into which to restore a snapshot. {@link #open} then
  * asks the store for a placeholder (the stand-in): an empty state that reports the damage, and leaves the files as they
- * are until it is restored. The request is a file, because the application's code opens the store.
+ * are until it is restored. The request for a stand-in is passed as a file, because the application's code opens the
+ * store.
  */
 public final class StateDamage extends DamageRecord {
     private static final Logger LOG = LoggerFactory.getLogger(StateDamage.class);
@@ -84,7 +85,7 @@ public final class StateDamage extends DamageRecord {
         super.repaired();
     }
 
-    /** The damage that the node of a state has found, and not repaired yet. Needs no lock. */
+    /** The description of unrepaired corruption in the marker file of this state directory, if any. Needs no lock. */
     public static Optional<String> notedIn(Path directory) throws IOException {
         return textOf(directory.resolve(NOTE));
     }
@@ -120,7 +121,10 @@ public final class StateDamage extends DamageRecord {
         }
     }
 
-    /** Whether the store must open a stand-in. It asks once, before it reads its files. */
+    /**
+     * Whether the store must open an empty placeholder instead of its corrupt state. If so, deletes the request file
+     * and reports the corruption. The store calls this once, before it reads its files.
+     */
     public boolean takeRequestForStandIn() throws IOException {
         Optional<String> description = textOf(directory.resolve(REQUEST));
         if (description.isPresent()) {

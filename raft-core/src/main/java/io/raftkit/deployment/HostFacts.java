@@ -10,7 +10,7 @@ import java.util.List;
  * @param endpoint the host's id and its address for other hosts
  * @param zone the rack or data centre; empty if not set
  * @param room how many more replicas it takes; 0 if its disk is full
- * @param growing the host's markers for recovered groups that still lack voters
+ * @param growing the host's records of recovered or restored groups that still lack voters
  */
 public record HostFacts(
         Endpoint endpoint,

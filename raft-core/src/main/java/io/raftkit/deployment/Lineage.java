@@ -35,7 +35,7 @@ public final class Lineage {
 
     private Lineage() {}
 
-    /** The id for a cluster that is recovered from a survivor with this configuration. */
+    /** The id for a cluster that is recovered from a surviving replica with this configuration. */
     public static ClusterId recovered(Configuration former, long random) {
         return id(former.clusterId(), RECOVERED | Math.min(votersToRegain(former), MAX_VOTERS), 0, random);
     }

@@ -33,8 +33,8 @@ public abstract class LocalHost {
     public abstract List<Endpoint> firstMembers(GroupId group);
 
     /**
-     * Runs a step. Only {@link Step.Create} blocks: it runs on the calling thread, so that concurrent creations share
-     * syncs.
+     * Runs one {@link Step} of an administrative job. Only {@link Step.Create} blocks: it runs on the calling thread,
+     * so that concurrent creations share syncs.
      */
     public abstract CompletableFuture<Void> run(Step step);
 }

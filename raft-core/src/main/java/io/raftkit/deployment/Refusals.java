@@ -7,17 +7,17 @@ package io.raftkit.deployment;
 public final class Refusals {
     private Refusals() {}
 
-    /** Whether a member has refused the replica's own request to join. A move may still add the replica. */
+    /** Whether the text says that a member refused the replica's join request. {@link Step.Move} may still add it. */
     public static boolean mayNotJoin(String problem) {
         return problem.contains(" may not join: ");
     }
 
-    /** Whether the replica's host runs an older version than the group uses. */
+    /** Whether the text says that a join was refused for too low a feature level or application version. */
     public static boolean isTooOld(String problem) {
         return mayNotJoin(problem) && problem.contains(" understands only ");
     }
 
-    /** Whether the replica's settings forbid it to begin a group. */
+    /** Whether the text says that {@code neverBootstrap} forbids the replica to bootstrap a group. */
     public static boolean mayNotBegin(String problem) {
         return problem.contains(" with neverBootstrap ");
     }

@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
  * A replica, as its host reports it.
  *
  * @param incarnation {@link Incarnation#UNKNOWN} if the host does not report it
- * @param status null if it does not run
+ * @param status null if the replica does not run
  * @param problem the reason from the node's health; empty if nothing is wrong
  * @param cluster {@link ClusterId#NONE} if it has not joined one yet, or the host cannot tell
  * @param firstMembers the initial members, while the replica is waiting to bootstrap a new group; otherwise empty
  * @param lastTerm the term of its last entry; 0 if it does not run
  * @param isSpare whether it is a learner that gets no vote for now
  * @param isMoving whether its host has begun a move of the group that has not ended, or is the target of one
- * @param cause the cause of its health in lower case; empty if the host does not report it
+ * @param cause the name of its {@link NodeHealth.Cause} in lower case; empty if the host does not report it
  * @param isOutvoted whether the replica's state has diverged from that of a majority
  */
 public record ReplicaFacts(
@@ -134,7 +134,7 @@ public record ReplicaFacts(
                         isOutvoted);
     }
 
-    /** The sorted members that it knows; none if it does not run. */
+    /** The sorted ids of the members in the replica's configuration; none if the replica does not run. */
     public List<NodeId> members() {
         return status == null
                 ? List.of()

@@ -31,18 +31,18 @@ public sealed interface Step {
      */
     record Discard(GroupId group, ClusterId cluster, Incarnation incarnation, List<Endpoint> members) implements Step {}
 
-    /** Sets whether this host refuses replicas and leaders, also after a restart. */
+    /** Sets whether this host is drained: it then refuses new replicas and leadership, also after a restart. */
     record MarkDrained(boolean isDrained) implements Step {}
 
     /**
-     * Durably records that the cluster recovered from {@code parent} must still grow to {@code voters} voters. A value
-     * of 0 deletes the record.
+     * Durably records that the cluster recovered or restored from {@code parent} must still grow to {@code voters}
+     * voters. A value of 0 deletes the record.
      */
     record MarkGrowing(GroupId group, ClusterId parent, int voters) implements Step {}
 
     /** Takes this host's replica of a superseded cluster out of service, and keeps its data. */
     record SetAside(GroupId group, ClusterId cluster) implements Step {}
 
-    /** Begins a new cluster from this host's replica, if the old one has no majority without the lost hosts. */
+    /** Begins a new cluster from this host's replica, if the old cluster has no majority without {@code lost}. */
     record Recover(GroupId group, ClusterId cluster, List<NodeId> lost) implements Step {}
 }

@@ -37,7 +37,7 @@ public final class DamagedLogException extends StorageException {
         }
     }
 
-    /** The entries that cannot be read, ascending. Empty if only a change of term, a vote or a length was lost. */
+    /** The entries that cannot be read, ascending. Empty if only metadata, such as a term or a vote, was lost. */
     public List<Range> unreadable() {
         return unreadable;
     }

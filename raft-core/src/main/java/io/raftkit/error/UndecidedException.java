@@ -23,8 +23,8 @@ public final class UndecidedException extends RaftException {
     }
 
     /**
-     * The handle for {@code Session.ask}. You can store it. It contains the command, and those before it in its session
-     * that are undecided as well.
+     * The handle for {@code Session.ask}. You can store it. It contains the command, and the earlier commands of its
+     * session whose outcome is unknown as well.
      */
     public Bytes handle() {
         return handle.get();

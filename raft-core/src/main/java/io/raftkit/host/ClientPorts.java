@@ -34,14 +34,14 @@ public final class ClientPorts implements SharedTransport.Listener {
         this.transport = transport;
     }
 
-    /** Sets the address of this host. */
+    /** Sets the address at which this host serves clients, and announces it to the peers. */
     public void advertise(String address) {
         boolean isFirst = known.put(self, new Endpoint(self, address)) == null;
         told.clear();
         transport.raft().execute(isFirst ? this::repeat : this::tellPeers);
     }
 
-    /** The known addresses, sorted by id. */
+    /** The known client addresses of hosts, including this host's own, sorted by host id. */
     public List<Endpoint> all() {
         return known.values().stream()
                 .sorted(Comparator.comparing(Endpoint::id))
@@ -68,8 +68,8 @@ public final class ClientPorts implements SharedTransport.Listener {
     }
 
     /**
-     * Sends this host's address to a new peer immediately, because moving a small replica can finish before the next
-     * periodic announcement.
+     * Records a peer's client address. Sends this host's own at once to a peer that is new or may lack it, because
+     * moving a small replica can finish before the next periodic announcement.
      */
     @Override
     public void received(NodeId from, HostMessage message) {

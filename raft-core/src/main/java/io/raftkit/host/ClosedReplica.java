@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The stores of a replica whose node is closed, and cannot be started meanwhile. */
+/** Access to the stores of a replica whose node is closed. The node cannot be started during the access. */
 public final class ClosedReplica {
     private static final Logger LOG = LoggerFactory.getLogger(ClosedReplica.class);
     private static final int BATCH_BYTES = 4 << 20;
@@ -49,7 +49,10 @@ public final class ClosedReplica {
         this.replica = replica;
     }
 
-    /** Opens the plan's log. Its {@code recover} fails if it is not the log that the closed node used. */
+    /**
+     * Opens the log that {@code plan} specifies. Its {@code recover} fails if it is not the log that the closed node
+     * used.
+     */
     public LogStore log(GroupPlan plan) {
         return new MarkedLog(opener.log(plan), found -> {
             if (!found.incarnation().equals(replica.node().incarnation())) {
@@ -60,12 +63,14 @@ public final class ClosedReplica {
         });
     }
 
-    /** Null if the group has no snapshot store. */
+    /** Opens the group's snapshot store; null if it has none. */
     public @Nullable SnapshotStore snapshots(GroupPlan plan) {
         return opener.snapshots(plan);
     }
 
-    /** Passes the plan's state machine to {@code use}. The plan can still start a node afterwards. */
+    /**
+     * Passes the state machine of {@code plan} to {@code use}. The {@link GroupPlan} can still start a node afterwards.
+     */
     public void withStateMachine(GroupPlan plan, Consumer<StateMachine> use) {
         StateMachine machine = opener.stateMachine(plan);
         try {
@@ -149,7 +154,7 @@ public final class ClosedReplica {
         }
     }
 
-    /** Returns the last index in the copy; 0 if there is no snapshot. */
+    /** Copies the latest snapshot, and returns the last index that it covers; 0 if there is no snapshot. */
     private long copyLatest(SnapshotStore source, HostDirectory target, Incarnation created) throws IOException {
         source.claim(replica.group(), settings.id());
         Snapshot latest = source.latest().orElse(null);

@@ -68,7 +68,7 @@ final class FirstMemberFiles {
         }
     }
 
-    /** False only if it is certain that there is no such file. */
+    /** Whether the replica may have a file of initial members: false only if both links are certainly missing. */
     boolean exists(Path replica) {
         return !Files.notExists(inner(replica)) || !Files.notExists(outer(replica));
     }
@@ -86,7 +86,8 @@ final class FirstMemberFiles {
     }
 
     /**
-     * Deletes files whose replica directory is gone, and syncs directory entries that a killed process left unsynced.
+     * Deletes {@code .first} files whose replica directory is gone, and syncs directory entries that a killed process
+     * left unsynced.
      */
     void recover() throws IOException {
         boolean hasAny = false;

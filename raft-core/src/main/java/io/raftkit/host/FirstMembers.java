@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * that a restart before the first election does not stop the group from forming.
  *
  * @param members the members of a new group; for a replica that joins, its host and the members to ask
- * @param joinAs null if the replica is one of the first members
+ * @param joinAs null if the replica is an initial member; otherwise the suffrage with which it joins
  */
 public record FirstMembers(List<Endpoint> members, @Nullable Suffrage joinAs) {
     private static final String FIRST = "FIRST";
@@ -33,7 +33,7 @@ public record FirstMembers(List<Endpoint> members, @Nullable Suffrage joinAs) {
                 .collect(Collectors.joining("", (joinAs == null ? FIRST : joinAs.name()) + "\n", END + "\n"));
     }
 
-    /** Empty if the text is corrupt. */
+    /** Parses the result of {@link #encode}; empty if the text is corrupt. */
     static Optional<FirstMembers> decode(String text) {
         List<String> lines = text.lines().toList();
         if (lines.size() < 3 || !lines.get(lines.size() - 1).equals(END)) {

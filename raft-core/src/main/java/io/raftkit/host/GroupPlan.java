@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * How the application has set up a group. Nothing is created or opened yet.
  *
  * @param members the initial members; null if none were set
- * @param log null for the shared log
+ * @param log null for the log that the host's groups share
  * @param snapshots null for the host's default snapshot store
  * @param filling writes the initial data of a new replica, such as a backup; null to leave its stores empty
  * @param onRemoval deletes the data of the group's own stores; may be null
@@ -48,12 +48,12 @@ public record GroupPlan(
     /** A function that the host calls to open the instance in the replica's directory. */
     public record InDirectory<T>(Function<Path, ? extends T> opener) implements Source<T> {}
 
-    /** This plan with other members. */
+    /** This plan with other initial members. */
     public GroupPlan with(@Nullable FirstMembers others) {
         return new GroupPlan(group, others, stateMachine, log, snapshots, assembly, filling, onRemoval, isOfSetup);
     }
 
-    /** This plan for a replica that begins with data. */
+    /** This plan with another {@link Filling}, which writes the replica's initial data; null for none. */
     public GroupPlan filledBy(@Nullable Filling writer) {
         return new GroupPlan(group, members, stateMachine, log, snapshots, assembly, writer, onRemoval, isOfSetup);
     }

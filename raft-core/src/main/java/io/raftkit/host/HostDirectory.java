@@ -156,8 +156,9 @@ public final class HostDirectory implements RiskSource {
     }
 
     /**
-     * Records the owner, and deletes the directories left by interrupted removals. If the host has a new log, unknown
-     * replica directories are kept: they may be the last copy of a group.
+     * Records the host and its log as the directory's owner, and deletes the directories left by interrupted removals.
+     * If the host has a new log, unknown replica directories are kept, because they may be the last copy of a group;
+     * the owner is then not updated.
      */
     void adopt(HostSettings host, Incarnation log, Map<GroupId, Incarnation> replicas) {
         List<String> owner = List.of(name(host), log.toString());
@@ -226,7 +227,7 @@ public final class HostDirectory implements RiskSource {
         return firstMembers.read(of(group, incarnation));
     }
 
-    /** Deletes the files of a replica that was removed from the log. */
+    /** Deletes the files of a replica that was removed from the host's shared log. */
     void delete(GroupId group, Incarnation incarnation) {
         Path directory = of(group, incarnation);
         try {

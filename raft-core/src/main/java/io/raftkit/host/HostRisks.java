@@ -17,7 +17,10 @@ public final class HostRisks {
 
     private HostRisks() {}
 
-    /** Returns the shared risks, then one risk per kind: the first affected group's, plus the other groups' names. */
+    /**
+     * Returns the {@code shared} risks, then one risk for each kind among the groups' other risks. It has the
+     * description from the first affected group, and names up to ten more groups.
+     */
     public static List<Risk> summary(List<Risk> shared, Map<GroupId, List<Risk>> ofGroups) {
         Map<Risk.Kind, TreeMap<GroupId, Risk>> byKind = new EnumMap<>(Risk.Kind.class);
         ofGroups.forEach((group, risks) -> risks.stream()

@@ -12,7 +12,7 @@ import java.util.random.RandomGenerator;
  * The identity and the settings of a host.
  *
  * @param deployment the name that all hosts share
- * @param self its id and address
+ * @param self the host's id and address
  * @param zone the rack or data centre; empty if not set
  * @param config the default settings for the host's groups
  * @param limits for all groups together

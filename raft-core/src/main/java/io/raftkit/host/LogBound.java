@@ -24,7 +24,10 @@ public final class LogBound implements Replicas.Observer, RiskSource {
     private static final long ROUND_NANOS = 500_000_000;
     private static final int ROUNDS_UNTIL_RISK = 60;
 
-    /** A group keeps a quarter of its applied entries, so that a follower that lags a little needs no snapshot. */
+    /**
+     * A group that is asked to compact keeps a quarter of its applied entries, so that a follower that lags a little
+     * needs no snapshot.
+     */
     private static final int KEPT_DIVISOR = 4;
 
     private record Held(GroupId group, long bytes) {}
@@ -60,7 +63,7 @@ public final class LogBound implements Replicas.Observer, RiskSource {
         return log.entryBytes() > settings.maxLogBytes();
     }
 
-    /** Call this when the log has grown. */
+    /** Starts the periodic compaction requests if the limit is exceeded. Call this when the log has grown. */
     public void check() {
         if (isExceeded() && !replicas.running().isEmpty() && hasRounds.compareAndSet(false, true)) {
             replicas.shared().disk().execute(() -> round(0));
@@ -110,8 +113,8 @@ public final class LogBound implements Replicas.Observer, RiskSource {
     }
 
     /**
-     * Reports a risk that raises no alarm, because large states need a long log. Failed snapshots are reported
-     * separately.
+     * Reports that the log stays above its limit. This risk raises no alert, because large states need a long log.
+     * Failed snapshots are reported separately.
      */
     private void report(List<Held> longest) {
         Set<GroupId> groups =

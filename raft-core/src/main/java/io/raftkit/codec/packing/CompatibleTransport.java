@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
  * {@linkplain Transport#knowsMessage knows} a message that 0.1.0 did not have, the message is encoded and packed into a
  * {@link ProposalResponse}, and the receiver unpacks it.
  *
- * <p>A receiver before 0.4.0 finds no request for that response, and drops it. The lists below never grow, so a new
- * kind of message or outcome is packed without a change here.
+ * <p>A receiver before 0.4.0 finds no request for that response, and drops it. The sets of known types and outcomes
+ * below never grow, so a new kind of message or outcome is packed without a change here.
  */
 public final class CompatibleTransport implements Transport, RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger(CompatibleTransport.class);
@@ -139,7 +139,7 @@ public final class CompatibleTransport implements Transport, RiskSource {
         return new Envelope(envelope.group(), envelope.cluster(), packed);
     }
 
-    /** Empty if the content is corrupt, or a message of a later version. */
+    /** Decodes a wrapped message; empty if it is corrupt, or of a type that this version does not know. */
     private Optional<Message> unpack(NodeId from, Bytes content) {
         try {
             return MessageCodec.decode(content, unknownBytes -> {}).map(Envelope::message);
