@@ -24,9 +24,9 @@ public interface Administration {
     CompletableFuture<NodeStatus> status();
 
     /**
-     * Changes the members of the cluster, or its lease (§6). Any difference between the present and the target
-     * configuration is allowed, because the leader takes safe steps: new voters are observers until they have caught
-     * up, and if more than one voter changes, the cluster passes through a joint configuration.
+     * Changes the members of the cluster, or the duration of its leader lease (§6). Any difference between the present
+     * and the target configuration is allowed, because the leader takes safe steps: new voters are observers until they
+     * have caught up, and if more than one voter changes, the cluster passes through a joint configuration.
      *
      * <p>The future completes with the index of the new configuration once that is committed. It fails with
      * {@code NotLeaderException} if no leader is known; {@code ConfigurationConflictException} if the current

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.List;
 
-/** The freshness that a query requires of the state. Every node, including a learner, supports all levels. */
+/** The freshness that a query requires of the state. Every node, including a learner, supports every consistency. */
 public final class Consistency {
     /**
      * Linearizable: the state contains every write acknowledged before the query. The leader confirms its leadership by

@@ -68,7 +68,7 @@ public final class GroupBuilder {
         return group;
     }
 
-    /** The first members of a new group, this host included, as {@code id=address}. */
+    /** The initial members of a new group, this host included, as {@code id=address}. */
     public GroupBuilder members(String... endpoints) {
         return members(Stream.of(endpoints).map(Endpoint::parse).toList());
     }
@@ -137,7 +137,10 @@ public final class GroupBuilder {
         return this;
     }
 
-    /** A snapshot store in place of the host's. The node closes it; {@link #onRemoval} can delete it. */
+    /**
+     * Gives the group its own snapshot store instead of the host's. The node closes the store, but removing the replica
+     * does not delete its data: see {@link #onRemoval}.
+     */
     public GroupBuilder snapshots(SnapshotStore value) {
         snapshots = new GroupPlan.Given<>(value);
         hasStoresOfSetup = false;

@@ -19,7 +19,10 @@ import io.raftkit.model.NodeStatus;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The host's side of administrative jobs: reports the host's status, and dispatches each {@link Step}. */
+/**
+ * The host's side of administrative jobs (operations on many groups, such as a drain): reports the host's status, and
+ * dispatches each {@link Step}.
+ */
 final class HostSteps extends LocalHost {
     private final RaftHost host;
 

@@ -113,7 +113,7 @@ final class HostedNodes implements Replicas.Observer, SharedTransport.Listener, 
         return Optional.ofNullable(startFailures.get(group));
     }
 
-    /** Takes no lock, because the transport and the disk call it. */
+    /** Records and reports the host's first failure. Takes no lock, because the transport and the disk call it. */
     @Override
     public void failed(Throwable cause) {
         if (failure.compareAndSet(null, cause)) {

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A command whose handle is available before the command is sent. A caller that stores the handle can find out the
- * outcome even after a crash.
+ * A command whose handle (the bytes with which {@link Session#ask} finds its outcome) is available before the command
+ * is sent. A caller that stores the handle can find out the outcome even after a crash.
  *
  * <pre>{@code
  * PreparedCommand<Bytes> payment = session.prepare(command);

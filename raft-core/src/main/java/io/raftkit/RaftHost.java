@@ -252,10 +252,10 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /**
-     * The groups that this release cannot run: a later version is active in a group in which this host votes, or the
-     * group failed its schema check at startup. Fail your readiness probe unless this is empty, so that a rollback
-     * stops before those groups lose their majority. Replicas that were created since the host's start do not count: a
-     * mistaken move or restore must not take a host out of service.
+     * The groups that this release cannot run: a later application version is active in a group in which this host
+     * votes, or the check of the group's command and state types (its schema) failed at startup. Fail your readiness
+     * probe unless this is empty, so that a rollback stops before those groups lose their majority. Replicas that were
+     * created since the host's start do not count: a mistaken move or restore must not take a host out of service.
      */
     public Set<GroupId> incompatible() {
         return nodes.incompatible();
@@ -284,7 +284,7 @@ public final class RaftHost implements AutoCloseable {
     /**
      * Tells the other hosts where this one serves the clients of all its groups. A {@code ClientPort} calls this.
      *
-     * @throws IllegalArgumentException if it is not 1 to 512 printable characters
+     * @throws IllegalArgumentException if the address is not 1 to 512 printable characters
      */
     public void advertiseClientPort(String address) {
         clientPorts.advertise(address);
@@ -310,7 +310,7 @@ public final class RaftHost implements AutoCloseable {
 
     /**
      * Closes the node of a group, and deletes its replica permanently, with the snapshots and the state in the host's
-     * directory. The members of the group do not change: remove it on each host to delete the group.
+     * directory. The members of the group do not change: to delete the group, remove its replica on each host.
      *
      * @throws IllegalArgumentException if the group has no replica on this host
      */
@@ -325,7 +325,7 @@ public final class RaftHost implements AutoCloseable {
      * future does not stop the move. The target may be {@linkplain #isDrained drained}.
      *
      * <p>The future fails with {@code InvalidRequestException} if the group does not run here, or the target refuses or
-     * is a member already; {@code UnreachableException} if the target is silent for ten election timeouts;
+     * is a member already; {@code UnreachableException} if the target does not respond for ten election timeouts;
      * {@code OutcomeUnknownException} if the group makes no progress; and {@code NodeStoppedException}. The leader then
      * completes the move or undoes it. Call this again to continue, also after a restart.
      *
@@ -353,14 +353,18 @@ public final class RaftHost implements AutoCloseable {
 
     /**
      * Whether a drain has begun since the last {@link #undrain}; a host with a directory remembers that after a
-     * restart. A drained host receives no leadership transfers, and no replicas from drains and jobs. A group can still
-     * be created, joined or {@linkplain #move moved} here explicitly, which {@link #risks} reports.
+     * restart. A drained host receives no leadership transfers, and no replicas from drains or other automatic
+     * placement. A group can still be created, joined or {@linkplain #move moved} here explicitly, which {@link #risks}
+     * reports.
      */
     public boolean isDrained() {
         return placement.isDrained();
     }
 
-    /** Lets this host take replicas and leaders again, and ends a drain that runs. Completes when that is durable. */
+    /**
+     * Clears the {@linkplain #isDrained drained} mark, so that this host takes replicas and leaderships again, and ends
+     * a running drain. Completes when the change is durable.
+     */
     public CompletableFuture<Void> undrain() {
         return placement.run(new Step.MarkDrained(false));
     }

@@ -71,8 +71,8 @@ public final class RaftHostBuilder {
     }
 
     /**
-     * The rack or data centre of this host; default none. The jobs of {@code client.hosts()} and of the command line
-     * spread each group over the zones, so that with three zones, no single zone holds a majority.
+     * The rack or data centre of this host; default none. The placement operations of {@code client.hosts()} and of the
+     * command line spread each group over the zones, so that with three zones, no single zone holds a majority.
      *
      * @param name 1 to 64 letters, digits, dots, dashes or underscores
      */
@@ -102,7 +102,7 @@ public final class RaftHostBuilder {
 
     /**
      * Opens the snapshot store of a replica; default one in the {@link #directory}, or without that, in memory. Give
-     * each incarnation a store of its own. The host does not delete these stores.
+     * each {@link Incarnation} of a replica a store of its own. The host does not delete these stores.
      */
     public RaftHostBuilder snapshots(BiFunction<GroupId, Incarnation, SnapshotStore> value) {
         snapshots = value;
@@ -154,15 +154,15 @@ public final class RaftHostBuilder {
     }
 
     /**
-     * Replaces the default thread pools and clock, for simulations. All groups share one of these loops for each
-     * purpose, so a state machine that blocks holds up the others.
+     * Replaces the default thread pools and clock, for simulations. All groups then share one loop for each purpose,
+     * such as applying commands, so a state machine that blocks holds up the other groups.
      */
     public RaftHostBuilder loops(EventLoops value) {
         loops = value;
         return this;
     }
 
-    /** The random numbers for incarnations and election timeouts; default seeded by the system. */
+    /** The random numbers for {@link Incarnation} ids and election timeouts; default seeded by the system. */
     public RaftHostBuilder random(RandomGenerator value) {
         random = value;
         return this;

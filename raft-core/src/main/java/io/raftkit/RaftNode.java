@@ -52,8 +52,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The first election of a new cluster waits until all members have been started and have connected to each other;
  * from then on, a majority is enough. All methods may be called from any thread. Futures complete on the thread that
  * applies commands, so a dependent stage must not block: {@code get} and {@code join} on a future of this node throw
- * {@link IllegalStateException} there. Commands and changes cannot be withdrawn: {@code cancel} returns false, and
- * fails their future with {@code OutcomeUnknownException}.
+ * {@link IllegalStateException} there. Commands and membership changes cannot be withdrawn: {@code cancel} returns
+ * false, and fails their future with {@code OutcomeUnknownException}.
  */
 public final class RaftNode implements RaftAccess, AutoCloseable {
     private final NodeRuntime runtime;
@@ -95,8 +95,8 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
     }
 
     /**
-     * The highest levels that this node supports: its {@code newestFeatures} and {@code applicationVersion}. The
-     * cluster's active levels are in the configuration of its {@link #status}.
+     * The highest feature level and application version that this node supports: its {@code newestFeatures} and
+     * {@code applicationVersion}. The cluster's active {@link Levels} are in the configuration of its {@link #status}.
      */
     public Levels supportedLevels() {
         return monitor.supportedLevels();
@@ -323,8 +323,9 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
      * vote, and applies no commands meanwhile. A call during a rebuild waits for the running rebuild.
      *
      * <p>The future completes with the snapshot's last index once the new state is durable. It fails with
-     * {@code InvalidRequestException} if the state is neither outvoted nor damaged, {@code UnreachableException} if no
-     * member gives a snapshot, and {@code StorageException} if that cannot be stored; the state is then unchanged.
+     * {@code InvalidRequestException} if the state is neither outvoted nor corrupt, {@code UnreachableException} if no
+     * member gives a snapshot, and {@code StorageException} if the snapshot cannot be stored; the state is then
+     * unchanged.
      */
     public CompletableFuture<Long> rebuildState() {
         return requests.rebuildState(null);
@@ -339,9 +340,9 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
     }
 
     /**
-     * Declares this node's state correct although it was reported to differ, which allows the node to send snapshots to
-     * other members again. A later difference is reported again. The future completes with the last applied index once
-     * the decision is durable.
+     * Declares this node's state correct although it was reported to differ from other replicas, which allows the node
+     * to send snapshots to other members again. A later difference is reported again. The future completes with the
+     * last applied index once the decision is durable.
      */
     public CompletableFuture<Long> acceptState() {
         return requests.acceptState();
@@ -390,9 +391,10 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
     }
 
     /**
-     * How many more voters can fail so that a majority remains; -1 if this node knows no leader or no working majority.
-     * The leader leaves out voters that are silent or behind for two election timeouts. Other members see only their
-     * connections, so their number may be too high. Empty if the node has stopped, or takes no part in a cluster.
+     * How many more voters can fail without losing the majority; -1 if this node knows no leader or no working
+     * majority. The leader leaves out voters that are unresponsive or behind for two election timeouts. Other members
+     * see only their connections, so their number may be too high. Empty if the node has stopped, or takes no part in a
+     * cluster.
      *
      * @throws IllegalStateException if it was never started
      */
@@ -413,7 +415,7 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
     /**
      * Tells the other members where this node serves clients, from feature level 2 on. A {@code ClientPort} calls this.
      *
-     * @throws IllegalArgumentException if it is not 1 to 512 printable characters
+     * @throws IllegalArgumentException if the address is not 1 to 512 printable characters
      * @throws IllegalStateException if the node was never started
      */
     public void advertiseClientPort(String address) {
@@ -431,8 +433,9 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
     }
 
     /**
-     * The new incarnation of a member that restarted without its data while this node was the leader, as last reported
-     * to {@code NodeListener.memberLostData}; otherwise empty. Use this incarnation to re-add the member.
+     * The new {@link Incarnation} (storage identity) of a member that restarted without its data while this node was
+     * the leader, as last reported to {@code NodeListener.memberLostData}; otherwise empty. Use this incarnation to
+     * re-add the member.
      */
     public Optional<Incarnation> newIncarnation(NodeId member) {
         return monitor.newIncarnation(member);
@@ -444,11 +447,11 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
     }
 
     /**
-     * Closes the node, its stores, transport and event loops. A leader first hands over to another voter, which takes
-     * an election timeout at most. Pending writes to the log become durable; pending requests fail. When it returns,
-     * the state machine is no longer called, even if the thread was interrupted; it waits up to a minute for a call
-     * that does not return. Further calls wait for the first. On one of the node's own threads, for example in a
-     * listener, it does not wait for that thread.
+     * Closes the node, its stores, transport and event loops. A leader first transfers leadership to another voter,
+     * which takes an election timeout at most. Pending writes to the log become durable; pending requests fail. When it
+     * returns, the state machine is no longer called, even if the thread was interrupted; it waits up to a minute for a
+     * call that does not return. Further calls of {@code close} wait for the first. On one of the node's own threads,
+     * for example in a listener, it does not wait for that thread.
      *
      * @throws io.raftkit.error.StorageException if a pending write has failed, or after 20 s if the disk of the log
      *     hangs. The node has stopped; on a disk that hangs, its files stay open until the disk answers. If other

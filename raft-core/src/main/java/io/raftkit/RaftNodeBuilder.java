@@ -122,10 +122,10 @@ public final class RaftNodeBuilder {
     }
 
     /**
-     * The number of voters to keep; default 0, with which every learner becomes a voter. Further learners stay spares,
-     * and the leader swaps a {@linkplain #replaceAfter silent} voter with a spare that has caught up. It never lowers
-     * the number of voters, and never gives an observer a vote. Only the current leader's setting applies, so set it on
-     * all members.
+     * The number of voters to keep; default 0, with which every learner becomes a voter. Further learners stay in
+     * reserve as <i>spares</i>, and the leader swaps an {@linkplain #replaceAfter unresponsive} voter with a spare that
+     * has caught up. The leader never lowers the number of voters, and never gives an observer a vote. Only the current
+     * leader's setting applies, so set it on all members.
      */
     public RaftNodeBuilder keepVoters(int value) {
         memberPolicy = memberPolicy.withKeepVoters(value);
@@ -133,9 +133,9 @@ public final class RaftNodeBuilder {
     }
 
     /**
-     * With {@link #keepVoters}, how long a voter must be silent until it changes places with a spare; default 5
-     * minutes. Choose more than a restart takes. The leader waits for two election timeouts at least. A voter whose
-     * disk hangs counts as silent.
+     * With {@link #keepVoters}, how long a voter must be unresponsive before a spare (a learner in reserve) replaces
+     * it; default 5 minutes. Choose more than a restart takes. The leader waits for two election timeouts at least. A
+     * voter whose disk hangs counts as unresponsive.
      */
     public RaftNodeBuilder replaceAfter(Duration value) {
         memberPolicy = memberPolicy.withReplaceAfter(value);
@@ -143,10 +143,10 @@ public final class RaftNodeBuilder {
     }
 
     /**
-     * How long a spare or observer must be silent until the leader removes it, so that a dead member does not block an
-     * upgrade. With the default, zero, only {@linkplain #keepVoters spares} are removed: after a day, or when only
-     * silent spares block the activation of a version. Voters and other learners stay. The leader waits for two
-     * election timeouts at least.
+     * How long a spare or observer must be unresponsive before the leader removes it, so that a dead member does not
+     * block an upgrade. With the default, zero, only {@linkplain #keepVoters spares} are removed: after a day, or when
+     * only unresponsive spares block the activation of a version. Voters and other learners stay. The leader waits for
+     * two election timeouts at least.
      */
     public RaftNodeBuilder removeAfter(Duration value) {
         memberPolicy = memberPolicy.withRemoveAfter(value);
@@ -298,9 +298,9 @@ public final class RaftNodeBuilder {
     }
 
     /**
-     * How long {@link RaftNode#close} may take to save the state, from which a higher {@link #applicationVersion}
-     * starts instead of replaying the log; default 15 s, at most 3 minutes. With zero, no such checkpoint is written or
-     * used.
+     * How long {@link RaftNode#close} may take to save a checkpoint: a copy of the state, from which a higher
+     * {@link #applicationVersion} starts instead of replaying the log; default 15 s, at most 3 minutes. With zero, no
+     * such checkpoint is written or used.
      */
     public RaftNodeBuilder checkpointTimeout(Duration value) {
         if (value.isNegative() || value.compareTo(Duration.ofMinutes(3)) > 0) {
@@ -312,7 +312,7 @@ public final class RaftNodeBuilder {
 
     /**
      * Whether this node is marked as diverged (outvoted) merely because its {@linkplain RaftConfig#compareReplicas
-     * command results differ} from those of a majority of the voters. An outvoted node is not ready, hands over its
+     * command results differ} from those of a majority of the voters. An outvoted node is not ready, transfers its
      * leadership and provides no snapshot or backup, until {@link RaftNode#rebuildState} or
      * {@link RaftNode#acceptState}.
      *

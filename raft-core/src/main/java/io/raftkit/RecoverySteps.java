@@ -156,8 +156,9 @@ final class RecoverySteps {
     }
 
     /**
-     * Takes a snapshot first, because only the snapshot and the log are copied, not a state on disk. A failed snapshot
-     * is ignored, since an older snapshot plus the log may be enough.
+     * Copies a replica's data aside and removes the replica. Takes a snapshot first, because only the snapshot and the
+     * log are copied, not a state on disk. A failed snapshot is ignored, since an older snapshot plus the log may be
+     * enough.
      */
     CompletableFuture<Void> setAside(Step.SetAside step) {
         return replicas.running(step.group())
@@ -180,7 +181,8 @@ final class RecoverySteps {
     }
 
     /**
-     * Returns a plan with unopened stores. A store instance opens only once, so the application must create new ones.
+     * Returns a {@link GroupPlan} for the replica whose log and snapshot store are not open yet. A store instance opens
+     * only once, so the application must create new ones.
      */
     private GroupPlan stores(Replica replica) {
         return replica.plan().hasGivenStores() ? setup.apply(replica.group()) : replica.plan();

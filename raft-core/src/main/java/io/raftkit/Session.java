@@ -68,8 +68,8 @@ public final class Session implements AutoCloseable {
      * <p>It fails with {@code SessionExpiredException} if the session expires first: the command may or may not have
      * been applied, but will not be later. It fails with {@code OutcomeUnknownException} if the node stops or the
      * session is closed, and with {@code ResultTooLongException} if the result does not fit into a message. A command
-     * fails without effect with {@code OverloadedException} if too many of this session are pending, and with {@code
-     * InvalidRequestException} if it is too long for the leader, or the state machine refuses it in its check.
+     * fails without effect with {@code OverloadedException} if too many commands of this session are pending, and with
+     * {@code InvalidRequestException} if it is too long for the leader, or the state machine refuses it in its check.
      *
      * <p>{@code cancel} returns true only if it has withdrawn the command. Otherwise it fails the future with {@link
      * UndecidedException}, and the session keeps sending the command. After {@code orTimeout}, the command is withdrawn
@@ -105,8 +105,8 @@ public final class Session implements AutoCloseable {
     }
 
     /**
-     * Gives a command its handle without sending it. Needs feature level 2: below it, proposing the command fails with
-     * {@code InvalidRequestException}.
+     * Creates a {@link PreparedCommand}, whose handle for {@link #ask} is known before the command is sent. Needs
+     * feature level 2: below it, proposing the command fails with {@code InvalidRequestException}.
      *
      * @throws IllegalArgumentException if the command is too long for {@link #propose(Bytes)}. The actual limit for a
      *     prepared command is 8 bytes lower, and is checked when the command is proposed
@@ -133,15 +133,15 @@ public final class Session implements AutoCloseable {
 
     /**
      * Asks for the outcome of a command. If the command was applied, the future returns the original result. Otherwise
-     * the command is applied now. Unless it is a prepared command, the session's earlier undecided commands are applied
-     * with it.
+     * the command is applied now. Unless it is a {@link PreparedCommand}, the session's earlier commands that are not
+     * applied yet are applied with it.
      *
-     * <p>Otherwise the future fails with:
+     * <p>The future can fail with:
      *
      * <ul>
      *   <li>{@link UndecidedException} after {@code maxWait} or {@code cancel}, or when the node or client stops: ask
      *       again.
-     *   <li>{@code InvalidRequestException}: it was refused, and is never applied.
+     *   <li>{@code InvalidRequestException}: the command was refused, and is never applied.
      *   <li>{@code ResultLostException}: it was applied, but the cluster keeps only the latest 4 MiB of such results
      *       for a session. {@code ResultTooLongException}: it was applied, but its result does not fit into a message.
      *   <li>{@code SessionExpiredException}: the session has ended, for instance because its process was gone for

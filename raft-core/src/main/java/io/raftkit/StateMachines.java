@@ -58,7 +58,7 @@ import java.util.Set;
  *
  * <p><b>To remove one</b>, first release a version of the application that no longer uses it. Then replace it by
  * {@link #removed}, which drops its state. Do not use its name again. If only the first is left, keep it inside
- * {@link #of}: otherwise a node stops at the shared snapshot, or at a command with a name.
+ * {@link #of}: otherwise a node stops at a snapshot of several state machines, or at a command with a name.
  *
  * <p><b>Omitting a state machine does not remove it.</b> The node refuses requests for the omitted state machine and
  * reports a risk. The node preserves the omitted state, and up to 16 MiB of missed commands and session ends, on the
@@ -122,7 +122,7 @@ public final class StateMachines implements StateMachine {
     }
 
     /**
-     * A state machine to which others can be added.
+     * Starts with the first state machine; {@link #and} adds more.
      *
      * @param name 1 to 255 bytes in UTF-8
      */
@@ -170,8 +170,9 @@ public final class StateMachines implements StateMachine {
     }
 
     /**
-     * Accepts a shared snapshot with other names or another order, as 0.2.0 did. Each state machine gets the state
-     * under its name, if there is one, even if that has missed entries. All other names count as {@link #removed}.
+     * Accepts a snapshot of several state machines with other names or another order, as 0.2.0 did. Each state machine
+     * gets the state under its name, if there is one, even if that state lacks commands because a server ran without
+     * the state machine. All other names count as {@link #removed}.
      *
      * <p>A different state machine may become the first only if all requests use names, and no member still has a
      * snapshot from before a second state machine was in use: such a snapshot has no name, and goes to the first.
@@ -369,7 +370,7 @@ public final class StateMachines implements StateMachine {
         absent.restored();
     }
 
-    /** Applies the entries that a state machine has missed, if the writer of the snapshot lacked it. */
+    /** Applies the entries that a state machine has missed, if the server that wrote the snapshot ran without it. */
     private void catchUp(NamedMachine part) {
         AbsentMachine carried = absent.take(part.address());
         if (carried == null) {

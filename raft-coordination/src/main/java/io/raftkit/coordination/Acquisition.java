@@ -37,8 +37,9 @@ final class Acquisition extends RequestFuture<Held> {
     }
 
     /**
-     * Stops waiting for other holders. Unlike {@code cancel}, this takes a permit that the cluster grants before the
-     * request has left the queue. Otherwise this future fails with {@code TimeoutException}.
+     * Takes the request out of the cluster's queue. Unlike after {@code cancel}, this future still receives a permit
+     * that the cluster grants before the request has left the queue. Without such a grant, it fails with
+     * {@code TimeoutException}.
      */
     void stopWaiting() {
         Runnable leave;

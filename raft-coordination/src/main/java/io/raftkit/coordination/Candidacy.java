@@ -118,9 +118,9 @@ public final class Candidacy implements AutoCloseable {
     }
 
     /**
-     * Stops campaigning, without waiting for the task. The task sees that as a loss: {@code isSurelyMine()} becomes
-     * false, {@code lost()} completes, and its thread is interrupted. The leadership is released when the task has
-     * ended. {@link Held#isStoppedCleanly} distinguishes this from a real loss.
+     * Stops campaigning, without waiting for the task. The task sees that as a loss of its {@link Held}:
+     * {@code isSurelyMine()} becomes false, {@code lost()} completes, and its thread is interrupted. The leadership is
+     * released when the task has ended. {@link Held#isStoppedCleanly} distinguishes this from a real loss.
      */
     @Override
     public synchronized void close() {

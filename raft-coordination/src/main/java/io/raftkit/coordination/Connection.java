@@ -25,8 +25,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One session, and the permits that it holds or waits for. The first answer says whether a permit is free; if not, a
- * later event names the request that gets it, and wakes only that waiter.
+ * One session, and the permits (of locks, semaphores and leaderships) that it holds or waits for. The answer to a
+ * request grants a permit if one is free; otherwise a later event names the request that gets the permit, and wakes
+ * only that waiter.
  */
 final class Connection {
     private static final Duration MOMENT = Duration.ofMillis(1);
@@ -85,7 +86,7 @@ final class Connection {
             return waits;
         }
 
-        /** Returns the permit; null if the grant is already known, or comes too late. */
+        /** Records the grant and returns the permit; null if it was granted before, or the request was withdrawn. */
         synchronized @Nullable Held grant(long token) {
             if (held != null || isWithdrawn) {
                 return null;
@@ -197,7 +198,7 @@ final class Connection {
     /**
      * Proposes a command, which is applied once.
      *
-     * @param waits whether to wait for its result as long as there is no leader, not only for the usual time-out
+     * @param waits whether to wait for the result without a time limit, instead of up to the request timeout
      */
     CompletableFuture<Bytes> propose(Bytes command, boolean waits) {
         try {
@@ -209,7 +210,7 @@ final class Connection {
         }
     }
 
-    /** Proposes a command that must not be dropped: retries while too many are pending. */
+    /** Proposes a command without a time limit, and retries after each {@link OverloadedException}. */
     private CompletableFuture<Bytes> insist(Bytes command) {
         return propose(command, true).exceptionallyCompose(failure -> {
             if (!(Failures.cause(failure) instanceof OverloadedException)) {
@@ -228,7 +229,8 @@ final class Connection {
     }
 
     /**
-     * Completes {@code answer} with a permit. If it completes in any other way, the request leaves the queue.
+     * Requests a permit, and completes {@code answer} with it. If {@code answer} completes in any other way, the
+     * request is released, and so leaves the cluster's queue.
      *
      * @param refused receives the reason if this session gets no permit
      */
@@ -375,7 +377,10 @@ final class Connection {
                 : free(request);
     }
 
-    /** Releases a lost permit after this time, in case its holder does not. */
+    /**
+     * Runs {@code ifOverdue} and releases a lost permit after {@code timeout}, unless its holder has released it. If
+     * the session has ended, only releases the permit, at once.
+     */
     void releaseAtLatest(Duration timeout, long request, Runnable ifOverdue) {
         if (isEnded) {
             var unused = release(request);
@@ -417,7 +422,7 @@ final class Connection {
         return freed;
     }
 
-    /** Reports the permits as lost as soon as the session may have ended. */
+    /** Schedules a check after {@code time}, which reports the permits as lost if the session may have ended. */
     private synchronized void watch(Duration time) {
         if (!isWatching) {
             isWatching = true;

@@ -30,7 +30,7 @@ final class Connections {
      *
      * @param answer the caller's future; when it completes, the request leaves the queue
      * @param bytes the length of its command
-     * @param waits whether it waits as long as there is no leader
+     * @param waits whether the request has no time limit, and so keeps waiting while there is no leader
      */
     record Request(CompletableFuture<?> answer, int bytes, boolean waits, Consumer<Connection> send) {}
 
@@ -43,7 +43,7 @@ final class Connections {
     private @Nullable Connection present;
     private boolean isClosed;
 
-    /** The number of queued requests that do not wait for a leader. */
+    /** The number of queued requests that have a time limit ({@code waits} is false). */
     private int urgent;
 
     /** Whether a session is being opened or renewed for the queue. */
@@ -72,7 +72,7 @@ final class Connections {
     }
 
     /**
-     * Sends a request after all earlier ones, or fails its answer.
+     * Sends a request after all earlier ones. Fails its future if this object is closed or the queue is full.
      *
      * @throws IllegalStateException if the node was never started
      */
@@ -97,7 +97,7 @@ final class Connections {
         return isNext && open != null && !open.isEnded() && (!request.waits || open.isSure()) ? open : null;
     }
 
-    /** Returns the reason if the request is refused. */
+    /** Queues the request and returns null, or returns the exception with which the request is refused. */
     private synchronized @Nullable RuntimeException enqueue(Request request) {
         if (isClosed) {
             return Coordination.closed();
@@ -200,7 +200,7 @@ final class Connections {
     /**
      * Fails the queued requests, releases all permits, and then ends the session.
      *
-     * @param pending the commands that must be answered before that
+     * @param pending a future that must also complete before the session is ended
      */
     CompletableFuture<Void> close(CompletableFuture<?> pending) {
         List<Request> refused;

@@ -156,7 +156,7 @@ public final class Coordination implements AutoCloseable {
     }
 
     /**
-     * The server that {@code start} has started. Its node shows its health, and changes the members:
+     * The server that {@code start} has started. Use its node to check health, and to change the members:
      * {@code server().node().administration()}.
      *
      * @throws IllegalStateException if this object is from {@link #on}
@@ -177,7 +177,10 @@ public final class Coordination implements AutoCloseable {
         return holders.alive();
     }
 
-    /** The state machine for each node, alone or beside those of the application: see {@link StateMachines}. */
+    /**
+     * Creates the coordination state machine, which each node needs. To run it beside the application's own state
+     * machines, see {@link StateMachines}.
+     */
     public static StateMachine stateMachine() {
         return new CoordinationState(System::nanoTime);
     }
@@ -219,8 +222,8 @@ public final class Coordination implements AutoCloseable {
     }
 
     /**
-     * A semaphore: a lock that up to {@code permits} share. All processes should pass the same number. If they differ,
-     * a process gets a permit only while fewer are held than the number it passed.
+     * A semaphore: a lock that up to {@code permits} holders share. All processes should pass the same number. If they
+     * differ, a process gets a permit only while fewer are held than the number it passed.
      */
     public FencedLock semaphore(String name, int permits) {
         return new FencedLock(this, "semaphore/" + Messages.checkName(name), permits, "");
@@ -307,7 +310,7 @@ public final class Coordination implements AutoCloseable {
         return access.sessions().isOwnThread();
     }
 
-    /** Refuses a blocking call in a callback or listener, before it sends anything. */
+    /** Throws {@link IllegalStateException} in a callback or listener, where the method {@code call} must not block. */
     void requireMayWait(String call) {
         RequestFuture.requireMayWait(this::isOwnThread, call);
     }
@@ -322,7 +325,7 @@ public final class Coordination implements AutoCloseable {
         return query(query, result -> result);
     }
 
-    /** Queries linearizably. If there is no leader at the moment, asks again until the usual time-out. */
+    /** Queries linearizably. If there is no leader at the moment, asks again until the request timeout. */
     <T> CompletableFuture<T> query(Bytes query, Function<Bytes, T> decoder) {
         CompletableFuture<T> answer = newAnswer();
         query(query, answer, result -> answer.complete(decoder.apply(result)));
@@ -367,7 +370,10 @@ public final class Coordination implements AutoCloseable {
         return propose(command, result -> Optional.empty(), decoder);
     }
 
-    /** Proposes a command, and then the one that {@code next} returns for its result, if any. */
+    /**
+     * Proposes a command. If {@code next} returns a second command for its result, proposes that command too. The
+     * future completes with the decoded result of the last command.
+     */
     <T> CompletableFuture<T> propose(Bytes command, Function<Bytes, Optional<Bytes>> next, Function<Bytes, T> decoder) {
         PendingChange<T> answer = new PendingChange<>(this::isOwnThread, decoder);
         connections.submit(
@@ -453,9 +459,9 @@ public final class Coordination implements AutoCloseable {
     /**
      * Closes all candidacies, and waits for their tasks, together for up to the session timeout. Then tells the holders
      * of all locks by {@link Held#lost}, releases the locks, and ends the listeners. Call it before you close the node:
-     * otherwise, others wait for the session timeout.
+     * otherwise, other processes wait for these locks until the session times out.
      *
-     * <p>A callback or listener cannot wait. There, this method returns at once, and another thread completes it.
+     * <p>A callback or listener cannot wait. There, this method returns at once, and another thread finishes closing.
      */
     @Override
     public void close() {

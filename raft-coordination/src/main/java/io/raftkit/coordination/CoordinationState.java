@@ -119,7 +119,10 @@ final class CoordinationState implements StateMachine {
         }
     }
 
-    /** The commands of later feature levels. Below its level each has no effect, as on members that do not know it. */
+    /**
+     * Applies the commands that feature levels 2 and 3 have added. Below its feature level, such a command has no
+     * effect, as on members that do not know it.
+     */
     private Bytes applyRevised(ApplyContext context, byte kind, DataInputStream command) throws IOException {
         return switch (kind) {
             case Messages.ACQUIRE_READ -> acquire(context, Side.READ, command);
@@ -153,7 +156,7 @@ final class CoordinationState implements StateMachine {
         return isValid ? Messages.number(claims.acquire(context, request, wanted, process)) : Bytes.EMPTY;
     }
 
-    /** The result is whether the condition was met, and the former value. */
+    /** Sets or removes a map value if the condition is met. Returns whether it was met, and the former value. */
     private Bytes write(
             ApplyContext context, Maps.Key key, Maps.@Nullable Value value, Predicate<Maps.@Nullable Value> condition) {
         Maps.Value former = maps.values().get(key);

@@ -15,7 +15,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Follows the events of the state machine. After missing events, it reads the state and continues from there. */
+/**
+ * Follows the events of the state machine. If events were dropped, or are too long for a reply, it queries the state
+ * and continues from the index of the answer.
+ */
 final class EventSubscription {
     private static final Logger LOG = LoggerFactory.getLogger(EventSubscription.class);
     private static final Duration DELAY = Duration.ofMillis(200);
@@ -64,7 +67,7 @@ final class EventSubscription {
         });
     }
 
-    /** Begins with the state. */
+    /** Queries the state, delivers the answer, and then follows the events after the answer's index. */
     void read(Consistency consistency) {
         var unused = access.read(query, consistency).whenComplete((answer, failure) -> {
             if (failure == null) {

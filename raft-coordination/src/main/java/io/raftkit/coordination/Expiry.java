@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>before a read returns an entry with a lifetime, because after an outage the read may precede the timer;
- *   <li>when an entry is overdue, until a server confirms that timers work. Leaders up to 0.3.0 have none.
+ *   <li>when an entry is overdue, until a server confirms that timers work. Leaders up to 0.3.0 have no timers.
  * </ul>
  */
 final class Expiry {
     private static final Duration PRECISION = Duration.ofSeconds(1);
     private static final Duration AFTER_FAILURE = Duration.ofSeconds(10);
 
-    /** A client that was refused tries again after this time, because its token may change. */
+    /** A read-only client tries a removal again after this time, because its access token may change. */
     private static final Duration AFTER_REFUSAL = Duration.ofMinutes(1);
 
     /** An extra delay, so that the leader's timer normally removes the entry first. */

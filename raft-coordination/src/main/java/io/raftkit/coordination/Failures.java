@@ -43,7 +43,10 @@ final class Failures {
         }
     }
 
-    /** The failure itself, so that callers can catch it by its type. */
+    /**
+     * Returns a {@link RuntimeException} unchanged, so that callers can catch it by its type. Throws an {@link Error},
+     * and wraps any other cause in a {@link CompletionException}.
+     */
     static RuntimeException unchecked(@Nullable Throwable cause) {
         if (cause instanceof Error error) {
             throw error;

@@ -19,8 +19,8 @@ import java.util.concurrent.TimeoutException;
  * }
  * }</pre>
  *
- * <p>Waiters get the lock in the order of their requests. It belongs to the {@link Held}, not to a thread, and is not
- * reentrant: a process that acquires it twice waits for itself. {@link #asLock} gives a reentrant view.
+ * <p>Waiters get the lock in the order of their requests. The lock belongs to the {@link Held}, not to a thread, and is
+ * not reentrant: a process that acquires it twice waits for itself. {@link #asLock} gives a reentrant view.
  *
  * <p>{@code acquire} waits as long as the cluster cannot be reached. If this process loses its session meanwhile, or
  * cannot read the state for longer than the session timeout, it goes to the end of the queue.
@@ -29,7 +29,7 @@ public final class FencedLock {
     /** How long after its timeout a caller waits for the cluster to say whether it has the lock. */
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(1);
 
-    /** How often that caller checks that there still is a leader to answer. */
+    /** How often a caller checks, during {@link #ANSWER_TIMEOUT}, that there still is a leader to answer. */
     private static final long LEADER_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final Coordination coordination;

@@ -14,8 +14,9 @@ import io.raftkit.coordination.PermitRequest.Side;
  * <p>Readers and writers wait in one queue. A reader that arrives after a waiting writer waits too, so readers cannot
  * starve a writer. For the same reason, a holder must not wait for either side again: there is no upgrade or downgrade.
  *
- * <p>Each holder, also a reader, has a token that is greater than all before it. A resource refuses a write whose token
- * is below that of any earlier read or write, and a read whose token is below that of an earlier write.
+ * <p>Each holder, also a reader, has a fencing token that is greater than all before it. The protected resource should
+ * refuse a write whose token is below that of any earlier read or write, and a read whose token is below that of an
+ * earlier write.
  *
  * <p>Below feature level 2, requests fail with {@link io.raftkit.error.InvalidRequestException}.
  */

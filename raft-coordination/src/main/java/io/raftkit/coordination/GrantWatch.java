@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * <p>An open session does not prove that events arrive. A node with a full disk or a hung state machine still forwards
  * renewals to the leader, but applies nothing, and so has no events. So a session that holds or awaits permits also
  * polls its grants three times per session timeout. If all reads of a whole timeout fail, the session is <em>deaf</em>
- * until a read succeeds: it gives up its claims, and its requests for permits wait here instead of in the cluster's
+ * until a read succeeds: it gives up its permits, and its requests for permits wait here instead of in the cluster's
  * queues.
  */
 final class GrantWatch {
@@ -60,7 +60,7 @@ final class GrantWatch {
     private boolean isScheduled;
     private boolean isClosed;
 
-    /** The failures of {@link #events} up to the end of the latest read. */
+    /** How many requests of {@link #events} had failed when the latest read ended. */
     private long knownFailures;
 
     GrantWatch(RaftAccess access, Session session, Duration sessionTimeout, Connection connection) {
@@ -96,7 +96,10 @@ final class GrantWatch {
         }
     }
 
-    /** Reads periodically, until the session has no claims and is not deaf. */
+    /**
+     * Schedules the next poll of the session's grants. Polling stops once the session holds and awaits no permit, and
+     * no read is unanswered.
+     */
     synchronized void keepReading() {
         if (!isScheduled) {
             isScheduled = true;
@@ -108,8 +111,8 @@ final class GrantWatch {
         boolean givesUp;
         synchronized (this) {
             isScheduled = false;
-            // Keep reading after a failed read even without claims: a caller that retries with short timeouts rarely
-            // has a claim when this check runs.
+            // Keep reading after a failed read even if no permit is held or awaited: a caller that retries with short
+            // timeouts is rarely waiting when this check runs.
             if (isClosed || (!isDeaf && unanswered == 0 && !connection.hasClaims())) {
                 return;
             }
@@ -171,7 +174,10 @@ final class GrantWatch {
         }
     }
 
-    /** Sends a request once the session can read grants. A non-waiting request fails after the request timeout. */
+    /**
+     * Runs {@code send} at once, or defers it while the session cannot read its grants. A deferred request that does
+     * not wait for a free permit ({@code tryAcquire}) fails after the request timeout.
+     */
     void whenHearing(Acquisition request, Runnable send) {
         boolean isDeferred;
         boolean isTooMany;

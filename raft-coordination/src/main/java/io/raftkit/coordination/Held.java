@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
  * loss before the cluster grants the lock to another one, provided that the process and its clocks keep running. Pass
  * the {@link #token} to the protected resource: only that is always safe.
  *
- * <p>Close it also after a loss, when the work under it has stopped. After a revocation, the next holder waits for
- * that: up to the session timeout, and at most ten seconds unless a {@link Candidacy} holds it.
+ * <p>Close it also after a loss, when the work under it has stopped. After a revocation, the next holder waits for that
+ * {@code close}: up to the session timeout, and at most ten seconds unless a {@link Candidacy} holds it.
  */
 public final class Held implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Held.class);
@@ -82,8 +82,9 @@ public final class Held implements AutoCloseable {
     /**
      * Completes when the lock is lost, or taken away by closing its {@link Candidacy} or {@link Coordination}; not when
      * you close this object. Callbacks run on a thread of their own, and may block. After a revocation, {@link #close}
-     * releases the lock when they have returned. Otherwise this process waits a second for them.
-     * {@link #isStoppedCleanly} distinguishes a shutdown from a real loss.
+     * releases the lock when they have returned. After other losses, the release waits up to a second for them, or, for
+     * a {@link Candidacy}, until its task has ended. {@link #isStoppedCleanly} distinguishes a shutdown from a real
+     * loss.
      *
      * <p>Each call returns a new future: cancel it to remove its callbacks. While 1,000 are incomplete, further calls
      * share one that cannot be cancelled, so poll {@link #isSurelyMine} instead. {@code orTimeout} and
@@ -131,7 +132,9 @@ public final class Held implements AutoCloseable {
         return isOfTask || session.compareTo(MAX_STOP_TIMEOUT) < 0 ? session : MAX_STOP_TIMEOUT;
     }
 
-    /** Runs a short action when the lock is lost, or at once if it was. */
+    /**
+     * Sets the one short action to run when the lock is lost. Runs it at once if the lock is already lost or released.
+     */
     synchronized void onLoss(Runnable action) {
         onLoss = action;
         if (isOver) {

@@ -27,7 +27,7 @@ public final class Leadership {
          * Runs on a thread of its own, which is interrupted when the leadership is lost or the candidacy closed. The
          * task must then end soon. If it returns or throws, the leadership passes to the next candidate.
          *
-         * @param leadership its token, and whether it is still held
+         * @param leadership gives the fencing token, and tells whether this process still leads
          */
         void run(Held leadership) throws Exception;
     }

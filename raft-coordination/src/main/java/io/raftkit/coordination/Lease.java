@@ -130,8 +130,9 @@ public final class Lease implements AutoCloseable {
     }
 
     /**
-     * Handles a refusal. Retries if the previous lease has expired in log time and its measured time is nearly over, so
-     * that a job does not skip a run just because this process learned of that lease late.
+     * Handles a refusal. Retries if the previous lease has expired by the log's timestamps and has at most
+     * {@link #SLACK} left on a monotonic clock, so that a job does not skip a run just because this process learned of
+     * that lease late.
      */
     private void refused(CompletableFuture<Optional<Lease>> answer, int attempt, long refusal) {
         if (refusal == LeaseTable.UNMEASURED && attempt < MAX_ATTEMPTS) {
@@ -164,7 +165,10 @@ public final class Lease implements AutoCloseable {
                 + wanted.latestAnswer() + " to answer. Choose a maximum time that is further above the minimum");
     }
 
-    /** Completes with the token, {@link PermitTable#NONE} or {@link LeaseTable#UNMEASURED}. */
+    /**
+     * Proposes a {@link LeaseRequest}. Completes with the token, {@link PermitTable#NONE} or
+     * {@link LeaseTable#UNMEASURED}.
+     */
     private CompletableFuture<Long> take(Times wanted, boolean isExtension) {
         long millis = roundedUp(wanted.inCluster().toNanos());
         LeaseRequest request = new LeaseRequest(name, id, millis, isExtension, watch.measured(name), ThisProcess.NAME);
@@ -196,7 +200,7 @@ public final class Lease implements AutoCloseable {
     }
 
     /**
-     * Replaces both times by new ones that count from now. The token stays the same.
+     * Replaces the lease's maximum and minimum durations by new ones that count from now. The token stays the same.
      *
      * @return false if the lease was released or revoked, or its maximum time is over
      * @throws io.raftkit.error.RaftException if there is no leader for ten seconds; either the old or the new durations

@@ -8,8 +8,9 @@ import java.io.IOException;
  * The command that takes a lease, or restarts its duration if the holder has it already.
  *
  * @param holder a random number that stands for this use of the lease, in any session
- * @param isExtension whether it fails unless the holder has the lease
- * @param measured the revision of the previous lease, if this process has seen its full duration elapse; otherwise 0
+ * @param isExtension whether the command is refused unless this holder has the lease already
+ * @param measured the {@link TimeLeft#revision} of the previous lease, if this process has seen its full duration
+ *     elapse; otherwise 0
  */
 record LeaseRequest(String name, long holder, long millis, boolean isExtension, long measured, String process) {
     Bytes encode() {

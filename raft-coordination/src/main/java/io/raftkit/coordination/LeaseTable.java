@@ -62,7 +62,7 @@ final class LeaseTable {
     /**
      * The process that has or had a lease.
      *
-     * @param id a random number that it has chosen for this use of the lease
+     * @param id a random number that the process has chosen for this use of the lease
      * @param session the session of the holder's latest request; 0 once that session has ended
      */
     private record Holder(long id, long token, long since, String process, long session) {
@@ -76,9 +76,9 @@ final class LeaseTable {
      *
      * @param left the duration that must still elapse on a monotonic clock; its revision changes with each extension
      *     and release
-     * @param until its end in the time of the log
-     * @param dropAt its end in the steady time
-     * @param localEnd its end on the monotonic clock of this replica, in nanoseconds
+     * @param until the lease's end by the timestamps of log entries, in milliseconds
+     * @param dropAt when the lease is dropped even without a measurement, in steady time (see {@link LeaseTable})
+     * @param localEnd the lease's end on the monotonic clock of this replica, in nanoseconds
      */
     private record Entry(Holder holder, State state, TimeLeft left, long until, long dropAt, long localEnd) {
         Due due() {
@@ -127,7 +127,10 @@ final class LeaseTable {
         this.nanoTime = nanoTime;
     }
 
-    /** Advances the steady time, and drops the leases that have ended by it. */
+    /**
+     * Advances the steady time (log time without jumps between terms), and drops the leases whose {@code dropAt} it has
+     * reached.
+     */
     void advance(ApplyContext context) {
         steadyTime += context.term() == term ? context.timestamp() - timestamp : 0;
         term = context.term();
@@ -182,7 +185,7 @@ final class LeaseTable {
         });
     }
 
-    /** Ends the lease of this holder after a further time, or at once. */
+    /** Ends this holder's lease after {@code keptMillis}, or at once if the lease is revoked. */
     Bytes release(ApplyContext context, String name, long holder, long keptMillis) {
         Entry present = entries.get(name);
         if (present != null && present.isHeldBy(holder)) {
@@ -312,7 +315,7 @@ final class LeaseTable {
         }
     }
 
-    /** The time left of each lease. */
+    /** The encoded {@link TimeLeft} of the leases in name order, as many as fit into {@link #MAX_ANSWER_CHARS}. */
     Bytes timesLeft() {
         return Messages.write(target -> {
             int chars = 0;

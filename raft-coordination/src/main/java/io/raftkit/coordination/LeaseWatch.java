@@ -79,7 +79,7 @@ final class LeaseWatch {
         reportLater();
     }
 
-    /** The revision of this lease if its time is over; otherwise 0. */
+    /** The lease's {@link TimeLeft#revision} if this process has seen its whole duration elapse; otherwise 0. */
     synchronized long measured(String name) {
         Heard known = leases.get(name);
         return known != null && known.leftAt(link.nanoTime()).millis() == 0 ? known.left.revision() : 0;
@@ -115,7 +115,7 @@ final class LeaseWatch {
         }
     }
 
-    /** Reports the leases after this name, one command at a time. */
+    /** Proposes the measured remaining times of the leases whose names sort after this one, one batch at a time. */
     private void report(String after) {
         List<TimeLeft> batch = nextBatch(after);
         CompletableFuture<Bytes> answer = batch.isEmpty()

@@ -17,8 +17,8 @@ import java.util.concurrent.CompletableFuture;
  * }</pre>
  *
  * <p>Unlike a {@link FencedLock}, a lease belongs to no session. It outlasts the shutdown or death of its process, and
- * it ends after its maximum time even if the job still runs. No wall clock can end it early: its time must be over in
- * the log, and on the monotonic clock of a server, or of a process that uses leases.
+ * it ends after its maximum time even if the job still runs. No wall clock can end it early: its time must be over both
+ * by the timestamps of log entries, and on the monotonic clock of a server, or of a process that uses leases.
  *
  * <p>Below feature level 2, requests fail with {@link io.raftkit.error.InvalidRequestException}.
  */

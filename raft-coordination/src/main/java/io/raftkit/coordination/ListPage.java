@@ -21,7 +21,7 @@ record ListPage(List<LockUse> uses, String next, int seen) {
     /** The soft page limit. The page ends after the current lock, so that each lock's entries are consistent. */
     private static final int ENOUGH_CHARS = 32 << 10;
 
-    /** A lock with more users than fit into this size continues on the next page. */
+    /** The hard page limit. If a lock's holders and waiters exceed it, they continue on the next page. */
     private static final int MAX_CHARS = 128 << 10;
 
     private static final int FIXED_BYTES = 40;
@@ -36,7 +36,7 @@ record ListPage(List<LockUse> uses, String next, int seen) {
     /**
      * The page that {@link Messages#queryUses} asks for.
      *
-     * @param tables each gives the uses of one lock after the other, by name
+     * @param tables each iterates over its locks in name order, and gives the holders and waiters of each lock
      */
     static ListPage first(List<Iterator<List<LockUse>>> tables, String prefix, String from, int seen) {
         PriorityQueue<Head> heads = new PriorityQueue<>(Comparator.comparing(Head::lock));

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * @param lock the kind and the name: {@code lock/billing}, {@code semaphore/exports}, {@code leadership/scheduler},
  *     {@code read-write/prices} or {@code lease/report}
  * @param token the fencing token; 0 for a waiter
- * @param since when it got the lock or began to wait, by the time of the log. Null for a request that was queued below
- *     feature level 2
+ * @param since when it got the lock or began to wait, by the timestamp of the log entry. Null for a request that was
+ *     queued below feature level 2
  * @param process the process id and the host, for instance {@code 4711@host1}. Empty if the request was made below
  *     feature level 2, or by a release without that level
  * @param label the label of a candidate for a leadership; {@code read} or {@code write} for a read-write lock;

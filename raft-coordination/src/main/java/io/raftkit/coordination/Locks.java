@@ -143,7 +143,7 @@ public final class Locks {
         return kind + Messages.checkName(lock.substring(kind.length()));
     }
 
-    /** Revokes the holders in a range of tokens, and then asks until they are gone. */
+    /** Revokes the holders in a range of fencing tokens, and then polls until they are gone or the timeout is over. */
     private final class Revocation extends RequestFuture<Integer> {
         private final String lock;
         private final long firstToken;

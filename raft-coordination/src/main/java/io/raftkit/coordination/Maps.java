@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** All maps, in one immutable map. A command first removes the entries that have expired by its time. */
+/**
+ * The entries of all {@link ReplicatedMap}s, in one immutable map. Each command first removes the entries that have
+ * expired by its log timestamp.
+ */
 record Maps(PersistentMap<Key, Value> values, PersistentMap<Due, Boolean> due) {
     static final Maps EMPTY = new Maps(PersistentMap.empty(), PersistentMap.empty());
 
@@ -32,7 +35,8 @@ record Maps(PersistentMap<Key, Value> values, PersistentMap<Due, Boolean> due) {
     /**
      * A value.
      *
-     * @param expiresAt by the time of the log, in milliseconds since 1970; 0 if it does not expire
+     * @param expiresAt the log timestamp at which the value expires, in milliseconds since 1970; 0 if it does not
+     *     expire
      */
     record Value(Bytes bytes, long expiresAt) {}
 
@@ -43,7 +47,7 @@ record Maps(PersistentMap<Key, Value> values, PersistentMap<Due, Boolean> due) {
         }
     }
 
-    /** Returns the maps with a new value, or without the key if it is null. */
+    /** Returns the maps with a new value, or without the key if {@code value} is null. */
     Maps with(Key key, @Nullable Value value) {
         Value former = values.get(key);
         PersistentMap<Due, Boolean> changed =
@@ -56,7 +60,7 @@ record Maps(PersistentMap<Key, Value> values, PersistentMap<Due, Boolean> due) {
                 value.expiresAt == 0 ? changed : changed.with(new Due(value.expiresAt, key), true));
     }
 
-    /** Returns the maps without the entries that have expired, and publishes each. */
+    /** Returns the maps without the entries that have expired, and publishes an event for each removal. */
     Maps expire(ApplyContext context) {
         Maps left = this;
         for (Map.Entry<Due, Boolean> next : due) {

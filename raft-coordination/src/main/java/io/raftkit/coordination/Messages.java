@@ -102,7 +102,10 @@ final class Messages {
         };
     }
 
-    /** Asks for a {@link ListPage} that begins with the lock {@code from}, less its first {@code seen} uses. */
+    /**
+     * Asks for a {@link ListPage} that begins with the lock {@code from}, less its first {@code seen} holders and
+     * waiters.
+     */
     static Bytes queryUses(String prefix, String from, int seen) {
         return encode(QUERY_USES, target -> {
             target.writeUTF(prefix);
@@ -111,7 +114,7 @@ final class Messages {
         });
     }
 
-    /** Returns the permit of a request, or leaves the queue. */
+    /** The command that releases the permit of a request, or takes the request out of the queue if it still waits. */
     static Bytes release(long request) {
         return encode(RELEASE, target -> target.writeLong(request));
     }
@@ -130,7 +133,7 @@ final class Messages {
         });
     }
 
-    /** Reports what this process has measured of leases. */
+    /** The command that reports the remaining lease times that this process has measured. */
     static Bytes measured(List<TimeLeft> leases) {
         return encode(MEASURED, target -> {
             for (TimeLeft lease : leases) {
@@ -181,14 +184,17 @@ final class Messages {
         });
     }
 
-    /** Removes the entries that have expired. The result is the time until the next one does. */
+    /**
+     * The command that removes expired map entries. Its result is the milliseconds until the next entry expires; 0 if
+     * none will.
+     */
     static Bytes expire() {
         return encode(EXPIRE, target -> {});
     }
 
     /**
      * Asks for the permits that a session holds: pairs of request and token. The flag at the end asks to negate the
-     * tokens of revoked permits. Earlier releases neither send nor read it.
+     * tokens of revoked permits. Earlier releases neither send nor read the flag.
      */
     static Bytes queryGrants(long session) {
         return encode(QUERY_GRANTS, target -> {

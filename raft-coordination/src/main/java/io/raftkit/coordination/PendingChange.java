@@ -21,7 +21,7 @@ final class PendingChange<T> extends RequestFuture<T> {
     private boolean isGivenUp;
     private boolean isSent;
 
-    /** The session's future; null until it has taken the command. */
+    /** The future that the session returned for the command; null until the command is proposed. */
     private @Nullable CompletableFuture<Bytes> sent;
 
     PendingChange(BooleanSupplier isOwnThread, Function<Bytes, T> decoder) {
@@ -29,7 +29,10 @@ final class PendingChange<T> extends RequestFuture<T> {
         this.decoder = decoder;
     }
 
-    /** Sends a command. If {@code next} returns another one for its result, that one takes its place. */
+    /**
+     * Sends a command. If {@code next} returns a second command for its result, sends that too, and completes this
+     * future with the second result instead.
+     */
     void send(Connection open, Bytes command, Function<Bytes, Optional<Bytes>> next) {
         synchronized (this) {
             if (isGivenUp) {

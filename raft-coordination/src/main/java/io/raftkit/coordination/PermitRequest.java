@@ -9,7 +9,7 @@ package io.raftkit.coordination;
  * @param label identifies the holder to other processes
  */
 record PermitRequest(String name, int limit, boolean waits, String label, Side side) {
-    /** The side of a read-write lock. Snapshots store the names. */
+    /** The side of a read-write lock; {@code NONE} for other locks. Snapshots store the names of these constants. */
     enum Side {
         NONE,
         READ,

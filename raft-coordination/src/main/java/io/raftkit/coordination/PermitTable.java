@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  *   "lock/billing"      holders: 12#7 with token 1790000000000000      queue: 31#2, 12#9   (session#request)
  * </pre>
  *
- * <p>A token is greater than all before it, and at least the time of the log in microseconds. So a cluster that was
- * recovered from a log that lagged, or from a backup, gives out greater tokens than the old one did.
+ * <p>A fencing token is greater than all before it, and at least the log entry's timestamp in microseconds. So a
+ * cluster that was recovered from a log that lagged, or from a backup, gives out greater tokens than the old one did.
  *
  * <p>A revoked permit is only marked. Like any other, it is free when its holder releases it or its session ends:
  * before that, the holder may still believe that it holds the permit.
@@ -40,7 +40,7 @@ final class PermitTable {
     /** The answer to a request that is queued, or that got no permit and does not wait. */
     static final long NONE = 0;
 
-    /** The answer to a request that is refused, because its session has too many. */
+    /** The answer to a request that is refused, because its session has {@link #MAX_PER_SESSION} requests already. */
     static final long TOO_MANY = -1;
 
     /**
@@ -59,7 +59,7 @@ final class PermitTable {
         final String label;
         final Side side;
 
-        /** {@link #NONE} while it waits. */
+        /** The fencing token; {@link #NONE} while the request waits. */
         long token;
 
         // Set only from feature level 2 on.

@@ -165,7 +165,10 @@ public final class ReentrantFencedLock implements Lock {
         holds.put(key(), new Hold(held, side, 1));
     }
 
-    /** Adds a hold if this thread has one. */
+    /**
+     * Increments the hold count and returns true if this thread holds the lock already. Throws if the lock was lost, or
+     * the thread holds the other side of a read-write lock.
+     */
     private boolean reenter() {
         Hold hold = holds.get(key());
         if (hold == null) {

@@ -104,8 +104,8 @@ public final class ReplicatedMap<V> {
      * lifetime.
      *
      * <p>Two values are the same if this map's codec encodes them alike. If an earlier codec has stored other bytes for
-     * the value, the change takes a second command. Changes that do not wait for its result may overtake it, and it
-     * fails if they have written this key.
+     * the value, the change takes a second command. Other changes may then be applied between the two commands, and the
+     * replacement fails if they have changed this key's value.
      */
     public boolean replace(String key, V expected, V value) {
         return coordination.await("replace()", () -> replaceAsync(key, expected, value));
@@ -130,7 +130,10 @@ public final class ReplicatedMap<V> {
         return withoutExpired(query, answer -> !answer.isEmpty() && answer.longAt(0) > 0, this::value);
     }
 
-    /** Queries, and asks again if the answer may have expired. */
+    /**
+     * Runs a query. If the answer has a value with a lifetime, and expired entries were not removed recently, removes
+     * them and queries again.
+     */
     private <T> CompletableFuture<T> withoutExpired(Bytes query, Predicate<Bytes> expires, Function<Bytes, T> decoder) {
         CompletableFuture<T> answer = coordination.newAnswer();
         Consumer<Bytes> deliver = result -> answer.complete(decoder.apply(result));

@@ -61,7 +61,7 @@ final class AppendEntriesReader {
     private long commitIndex;
     private final EntryRecords records = new EntryRecords();
 
-    /** The message if it is a response. */
+    /** The decoded message if it is an AppendEntries response; otherwise null. */
     private @Nullable Message response;
 
     /**
@@ -74,7 +74,7 @@ final class AppendEntriesReader {
     private ClusterId cluster = ClusterId.NONE;
 
     /**
-     * Decodes the fields before the records and advances the position behind them.
+     * Decodes the fields before the records and advances the position of {@code piece} past them.
      *
      * @param piece the first bytes of a frame
      * @param length length of the whole frame
@@ -191,8 +191,8 @@ final class AppendEntriesReader {
     }
 
     /**
-     * The length of a mandatory field, which must end within the frame; 0 if it is invalid. Only the records may extend
-     * beyond the head.
+     * The length of a mandatory field, which must end within the frame; 0 if it is invalid. Only the AppendEntries body
+     * and its records may extend beyond the bytes in {@link #head}.
      */
     private int lengthOf(int tag) {
         if (isAtEnd() || head[at] != tag) {

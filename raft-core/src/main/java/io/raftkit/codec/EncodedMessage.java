@@ -13,8 +13,8 @@ import java.nio.BufferOverflowException;
 import java.nio.ByteBuffer;
 
 /**
- * An encoded message: its size is known, and it can be written as a whole or in parts. Shares the bytes of commands,
- * records and chunks.
+ * An encoded message: its size is known, and it can be written as a whole or in parts. It refers to the bytes of
+ * commands, log records and snapshot chunks without copying them.
  *
  * <p>The bytes are the same as protobuf's for {@code EnvelopeV1}. The payload is written part by part to its target, so
  * that the records of an AppendEntries need not be joined in a byte string first:

@@ -38,7 +38,7 @@ final class EntryRecords {
      *
      * @param bytes total length of the records
      * @param previous the entry that the first one must follow
-     * @param term the leader's, which no entry's may exceed
+     * @param term the leader's term, which no entry's term may exceed
      */
     void begin(int bytes, LogId previous, long term) {
         bytesLeft = bytes;

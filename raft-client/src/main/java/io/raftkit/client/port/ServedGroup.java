@@ -48,7 +48,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One client's attachment to one node: serves its requests, and reports changes. On the loop of its connection. */
+/**
+ * One client's link (<i>attachment</i>) to the node of one group: serves the client's requests, and reports changes of
+ * the leader, cluster id and members. Runs on the event loop of the client's connection.
+ */
 // The ignored futures' callbacks send any failure to the client.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class ServedGroup {
@@ -60,7 +63,7 @@ final class ServedGroup {
     private final Map<Long, CompletableFuture<List<Published>>> followed = new HashMap<>();
     private final Map<Long, CompletableFuture<Bytes>> reads = new HashMap<>();
 
-    /** The memory of this group's unanswered requests. */
+    /** The bytes of memory that this client's unanswered requests to this group take. */
     private long load;
 
     private int requests;
@@ -107,13 +110,16 @@ final class ServedGroup {
         return reads.size() + followed.size();
     }
 
-    /** Why the attachment ends now; null if it goes on. */
+    /** Why the node cannot serve this client any more; null while it can, or while requests are unanswered. */
     @Nullable
     Refusal end() {
         return load == 0 ? end : null;
     }
 
-    /** Whether updates must be pushed now. Otherwise they are sent with the next reply, so idle groups cost nothing. */
+    /**
+     * Whether changes of the leader, cluster id or members must be pushed to the client. Otherwise they are sent with
+     * the next reply, so idle groups cost nothing.
+     */
     boolean awaitsNews() {
         return requests > followed.size()
                 || reportedCluster.equals(ClusterId.NONE)
@@ -121,7 +127,7 @@ final class ServedGroup {
                 || name.equals(GroupId.DEFAULT.value());
     }
 
-    /** Rereads the node's members and health, at most once per update period of the port. */
+    /** Rereads the members and whether the node can still serve, once per {@code turn} (the port's update period). */
     void refresh(long turn) {
         if (refreshedIn != turn && end == null) {
             refreshedIn = turn;
@@ -205,7 +211,7 @@ final class ServedGroup {
         requests++;
     }
 
-    /** The reply to this request is sent. */
+    /** Stops counting a request, because its reply is being sent. */
     void replied(long number, int cost) {
         load -= cost;
         requests--;
@@ -265,8 +271,9 @@ final class ServedGroup {
     }
 
     /**
-     * Converts a refused command into {@code NotLeaderException} if this node is not the leader and has not seen
-     * sessions enabled. The node may just be catching up, so the client must ask another server.
+     * Converts a command's {@code InvalidRequestException} into {@code NotLeaderException} if this node is not the
+     * leader and has not seen sessions enabled. The node may just be catching up, so the client must ask another
+     * server.
      */
     private Throwable ofCommand(Throwable failure) {
         NodeStatus status = node.status();

@@ -48,7 +48,7 @@ public final class ClientHandshake {
      * @param server the server that it wants to reach
      * @param cluster the cluster that it was connected with before; {@code NONE} at first
      * @param token its token; empty if it has none
-     * @param revision the client's
+     * @param revision the client's protocol revision
      */
     public record Hello(NodeId server, ClusterId cluster, String token, int revision) {
         public Hello(NodeId server, ClusterId cluster, String token) {
@@ -73,8 +73,8 @@ public final class ClientHandshake {
      *
      * @param cluster the identity of the cluster; {@code NONE} if it is not bootstrapped yet
      * @param maxFrameBytes the longest frame that the server accepts
-     * @param revision the server's
-     * @param server its id, if the client accepts any server; null before 0.4.0
+     * @param revision the server's protocol revision
+     * @param server the server's id, if the client accepts any server; otherwise null, and always before 0.4.0
      */
     public record Welcome(
             ClusterId cluster,
@@ -99,7 +99,7 @@ public final class ClientHandshake {
     public record Refusal(Remedy remedy, String reason) implements Response {
         private static final Pattern OTHER_SERVER = Pattern.compile("this is ([-.\\w]{1,64}), not .*");
 
-        /** The server that has refused, if the client has asked for another one. */
+        /** The id of the refusing server if it refused because the client asked for a different id; otherwise empty. */
         public Optional<NodeId> otherServer() {
             Matcher found = OTHER_SERVER.matcher(reason);
             return found.matches() ? Optional.of(NodeId.of(found.group(1))) : Optional.empty();
@@ -108,7 +108,7 @@ public final class ClientHandshake {
 
     /** The action that a refused client can take. */
     public enum Remedy {
-        /** Perhaps another server accepts it. */
+        /** Another server may accept the client. */
         ANOTHER_SERVER(1),
         /** The servers have started a new cluster, in which the client's state is not valid. */
         NEW_CLIENT(2),

@@ -21,7 +21,7 @@ public final class ExecutingQueries {
         return numbers.stream().map(number -> number + " ").collect(Collectors.joining("", WORD, ""));
     }
 
-    /** Whether the server that has sent this text names its queries. */
+    /** Whether the text of a status reply lists the executing queries. Servers before 0.4.0 send no such list. */
     public static boolean areNamedIn(String text) {
         return text.startsWith(WORD);
     }

@@ -22,7 +22,8 @@ import java.util.Objects;
 
 /**
  * The failure of a request, as a frame: the body is the failure's code, and {@code value} is the index that some
- * failures carry. The label of a {@link FailureCode} may follow in the body; earlier releases ignore it.
+ * failures carry, or 1 for a failure that {@linkplain #forbidsRetry forbids a retry}. The label of a
+ * {@link FailureCode} may follow in the body; earlier releases ignore it.
  */
 public enum Failure {
     STATE_MACHINE(1, StateMachineException.class),
@@ -54,7 +55,7 @@ public enum Failure {
         this.type = type;
     }
 
-    /** The reply to the request {@code number}. */
+    /** The frame that reports {@code thrown} as the failure of the request {@code number}. */
     public static Frame encode(long number, Throwable thrown) {
         return encode(
                 number,
@@ -89,7 +90,10 @@ public enum Failure {
                 Bytes.utf8((char) failure.code + label));
     }
 
-    /** The reply to a refused or failed administrative operation. Never reported as a state machine failure. */
+    /**
+     * The reply to a refused or failed administrative operation. An exception that is not a {@link RaftException} is
+     * reported as {@link #INVALID}, not as a state machine failure.
+     */
     public static Frame ofOperation(long number, Throwable thrown) {
         Throwable cause = FailureCode.cause(thrown);
         String message = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
@@ -99,7 +103,10 @@ public enum Failure {
                 FailureCode.of(cause).label());
     }
 
-    /** Whether a refusal has no failure code, which is how a server before 0.4.0 answers an unknown operation. */
+    /**
+     * Whether the failure is an invalid request or a state machine failure without a {@link FailureCode}, which is how
+     * a server before 0.4.0 answers an unknown operation.
+     */
     public static boolean isOfEarlierRelease(Throwable failure) {
         Throwable cause = FailureCode.cause(failure);
         return (cause instanceof InvalidRequestException || cause instanceof StateMachineException)
@@ -121,15 +128,15 @@ public enum Failure {
                 || (failure instanceof ReadTimeoutException timeout && timeout.wasBegun());
     }
 
-    /** A text that fits into a frame. */
+    /** Cuts a message to 1,000 characters, so that it fits into the text of a frame. */
     public static String shortened(String message) {
         return message.length() > MAX_CHARACTERS ? message.substring(0, MAX_CHARACTERS) : message;
     }
 
     /**
-     * The exception in a reply.
+     * Decodes the exception in a failure frame.
      *
-     * @param asked the index in the request
+     * @param asked the index after which the request asked for events; only used for {@link EventsDroppedException}
      */
     public static RaftException decode(Frame reply, long asked) {
         RaftException failure = exception(reply, asked);

@@ -8,7 +8,10 @@ package io.raftkit.client.protocol;
 public final class FairShare {
     private FairShare() {}
 
-    /** Whether a group may take {@code request} bytes, which {@code all} and {@code own} include already. */
+    /**
+     * Whether a group may take {@code request} bytes. {@code all} counts the bytes of all groups and {@code own} those
+     * of this group; both include the request already.
+     */
     public static boolean allows(long limit, long all, long own, long request) {
         return own == request || own <= limit - all;
     }

@@ -22,21 +22,22 @@ import java.util.UUID;
  *
  * @param kind decides what the other parts mean
  * @param number the number of the request, which the reply repeats
- * @param value an index
+ * @param value a number whose meaning depends on the kind, usually a log index
  * @param text a short text, whose meaning depends on the kind
  * @param body the remaining bytes
  */
 public record Frame(Kind kind, long number, long value, String text, Bytes body) {
     /** The type of a frame. */
     public enum Kind {
-        /** The body is the request of a session. */
+        /** The body is an encoded {@code SessionRequest}, for example a command. */
         COMMAND(1),
         /** The text is the consistency, the body the query. */
         READ(2),
         /**
          * Asks for the events after the index {@code value}. The text selects the state machines:
          * {@link Frame#EVENTS_OF_FIRST} or {@link Frame#EVENTS_OF_ALL}. Clients of earlier releases send no text, and
-         * servers of those releases ignore it: the reply then has all events, with plain addresses.
+         * servers of those releases ignore it: the reply then has the events of all state machines, with name prefixes
+         * in the format of those releases.
          */
         EVENTS(3),
         /** The client no longer waits for the reply to the request with this number. */
@@ -47,7 +48,7 @@ public record Frame(Kind kind, long number, long value, String text, Bytes body)
         PUBLISHED(6),
         /** See {@link Failure}. */
         FAILURE(7),
-        /** The text is the id of the leader, empty if none is known, and the body the cluster as text. */
+        /** The text is the id of the leader, empty if none is known, and the body the cluster id as text. */
         LEADER(8),
         /** Asks for a {@link ServerReport}, and for the {@link ExecutingQueries}. */
         STATUS(9),
@@ -61,17 +62,20 @@ public record Frame(Kind kind, long number, long value, String text, Bytes body)
         SERVERS(13),
         /**
          * Protocol 2: asks a host to serve the group on this connection. Its answer has the same kind and number, and
-         * the cluster as text in the body. Requests then reach that replica only, never a later one of the same name.
+         * the cluster id as text in the body. Requests then reach that replica only, never a later one of the same
+         * name.
          */
         ATTACH(14),
         /**
-         * Protocol 2: refuses or ends an attachment. From a host, the number is that of the attachment, {@code value} a
-         * remedy of the handshake, and the text the reason.
+         * Protocol 2: refuses or ends an attachment. From a host, the number is that of the {@link #ATTACH} request,
+         * {@code value} the code of a {@link ClientHandshake.Remedy}, and the text the reason.
          */
         DETACH(15),
         /** Protocol 2, for {@link Frame#HOST}: asks for a {@link HostReport}; with a text, of that group only. */
         GROUPS(16),
-        /** Protocol 2, for {@link Frame#HOST}: see {@link Requests}. */
+        /**
+         * Protocol 2, for {@link Frame#HOST}: an operation on a host, such as creating a group; see {@link Requests}.
+         */
         PLACE(17);
 
         public final byte code;
@@ -101,7 +105,7 @@ public record Frame(Kind kind, long number, long value, String text, Bytes body)
     /** Asks for the events of the first or only state machine. */
     public static final String EVENTS_OF_FIRST = "first";
 
-    /** Asks for the events of all state machines, with their addresses. */
+    /** Asks for the events of all state machines, with the prefixes that name their state machine. */
     public static final String EVENTS_OF_ALL = "all";
 
     private static final Kind[] KINDS = Kind.values();
@@ -120,7 +124,7 @@ public record Frame(Kind kind, long number, long value, String text, Bytes body)
         return length(text, body);
     }
 
-    /** A request without an index and text. */
+    /** A request whose number and {@code value} are 0, and whose text is empty. */
     public static Frame request(Kind kind, Bytes body) {
         return new Frame(kind, 0, 0, "", body);
     }
@@ -154,7 +158,7 @@ public record Frame(Kind kind, long number, long value, String text, Bytes body)
         return encoded.slice(1, length).toUtf8();
     }
 
-    /** The rest of a frame whose {@link #groupOf group} was read. */
+    /** The bytes of a protocol 2 frame after its {@linkplain #groupOf group name}. */
     public static Bytes withoutGroup(Bytes encoded) {
         return encoded.slice(1 + encoded.at(0));
     }
@@ -198,7 +202,7 @@ public record Frame(Kind kind, long number, long value, String text, Bytes body)
     }
 
     /**
-     * Reads a frame, whose body shares its bytes.
+     * Decodes a frame. Its body is a view of {@code encoded}, not a copy.
      *
      * @throws ProtocolViolationException if the bytes are not a frame
      */
@@ -235,7 +239,7 @@ public record Frame(Kind kind, long number, long value, String text, Bytes body)
         return Bytes.wrap(encoded.array());
     }
 
-    /** Reads the result of {@link #encode}; events share its bytes. */
+    /** Reads the result of {@link #encode}. The events are views of {@code encoded}, not copies. */
     public static List<Published> decodePublished(Bytes encoded) {
         List<Published> published = new ArrayList<>();
         int at = 0;

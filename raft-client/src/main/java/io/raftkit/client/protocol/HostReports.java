@@ -29,7 +29,7 @@ public final class HostReports {
 
     private HostReports() {}
 
-    /** The report of one group, or of all if {@code only} is empty. */
+    /** The report of the host's replica of the group {@code only}, or of all its replicas if {@code only} is empty. */
     public static HostReport of(RaftHost host, String only) {
         Stream<GroupId> groups = only.isEmpty()
                 ? host.stored().stream()

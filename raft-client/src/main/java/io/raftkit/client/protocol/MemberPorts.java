@@ -11,9 +11,9 @@ import java.util.List;
  * The members of a cluster and their client ports, as a server knows them. In its frame, each member has a line: {@code
  * id=address}, or only the id.
  *
- * @param configurationIndex the entry that holds the members
+ * @param configurationIndex the log index of the configuration that lists the members
  * @param members their ids
- * @param addresses of those members whose client port is known
+ * @param addresses the client addresses of the members, as far as they are known
  */
 public record MemberPorts(long configurationIndex, List<NodeId> members, List<Endpoint> addresses) {
     public Frame encode() {

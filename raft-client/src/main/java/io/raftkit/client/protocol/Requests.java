@@ -16,13 +16,13 @@ public final class Requests {
     /** The text of a {@link Kind#SNAPSHOT} that begins the backup {@code value}, and asks for its first piece. */
     public static final String BEGIN_BACKUP = "begin backup";
 
-    /** Asks for the next piece. */
+    /** The text of a {@link Kind#SNAPSHOT} that asks for the next piece of a backup. */
     public static final String CONTINUE_BACKUP = "continue backup";
 
-    /** Releases the backup. */
+    /** The text of a {@link Kind#SNAPSHOT} that ends a backup, so that the server releases it. */
     public static final String END_BACKUP = "end backup";
 
-    /** The value of a {@link Kind#GROUPS} that asks for the facts of a host, in place of its report. */
+    /** The value of a {@link Kind#GROUPS} that asks for {@code HostFacts} instead of a {@code HostReport}. */
     public static final long FACTS = 1;
 
     private record Form(Operation operation, Kind kind, String word) {}

@@ -56,7 +56,10 @@ public final class ServerReports {
                         .toList());
     }
 
-    /** The encoded form; without versions, that of 0.3.0. Later versions may only append to it. */
+    /**
+     * Encodes a report. If {@code versions} is null, the risks are left out too, which gives the format of 0.3.0. Later
+     * releases may only append to the format.
+     */
     static Bytes encode(ServerReport report, @Nullable ServerVersions versions, List<Risk> risks) {
         NodeStatus status = report.status();
         NodeHealth health = report.health();
@@ -156,7 +159,7 @@ public final class ServerReports {
         }
     }
 
-    /** A cause that this version does not know counts as {@code OTHER}, as does a reason from an older server. */
+    /** Sets the cause with this name. If this release does not know the name, {@code health} keeps its cause. */
     private static NodeHealth withCause(NodeHealth health, String name) {
         NodeHealth.Cause cause = Stream.of(NodeHealth.Cause.values())
                 .filter(each -> each.name().equals(name))

@@ -15,7 +15,8 @@ import java.util.stream.Collectors;
 /**
  * The members of one cluster, as {@code GET /ui/nodes/ID} describes them. Earlier releases leave out some fields.
  *
- * @param views the parsed answers by id. A member that is only known by its connection has the field {@code seenBy}
+ * @param views the parsed answers by id. A member that could not be asked, but is connected to another member, has that
+ *     member's id in the field {@code seenBy}
  */
 public record NodeViews(Map<String, Map<?, ?>> views) {
     private static final String SUPPORTED = "supportedApplicationVersion";
@@ -41,7 +42,7 @@ public record NodeViews(Map<String, Map<?, ?>> views) {
         }
     }
 
-    /** The verdict, given the configuration of the server that was asked first. */
+    /** The cluster's {@link Verdict}, given the configuration of the server that was asked first. */
     public Verdict verdict(Configuration configuration) {
         long clusters = views.values().stream()
                 .map(view -> text(view, "clusterId"))
@@ -61,7 +62,7 @@ public record NodeViews(Map<String, Map<?, ?>> views) {
                 : Verdict.of(configuration, reports(), false);
     }
 
-    /** The verdict if the members are not known. */
+    /** A verdict of the kind {@code UNKNOWN}, with this reason. */
     public Verdict unknown(String reason) {
         return Verdict.unknown(reports(), reason);
     }
@@ -113,7 +114,7 @@ public record NodeViews(Map<String, Map<?, ?>> views) {
         return newestVersion() > activeVersion() || views.values().stream().anyMatch(NodeViews::awaitsConfirmation);
     }
 
-    /** Why this member holds back the newest version; empty if it does not. */
+    /** Why this member keeps the newest application version from becoming active; empty if it does not. */
     public Optional<Hold> hold(String id) {
         Map<?, ?> view = views.get(id);
         if (!isUpgrading()) {

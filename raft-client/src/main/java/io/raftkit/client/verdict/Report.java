@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param leader the leader that it knows, which may be itself
  * @param term 0 from a host before 0.4.0, which reports no term and no index
- * @param reaches whether it has a connection to another member
+ * @param reaches tests whether the replica has a connection to a given member
  */
 public record Report(
         State state,
@@ -34,7 +34,10 @@ public record Report(
         /** The replica is connected to a member, but its status cannot be queried, because no address is known. */
         NOT_ASKED;
 
-        /** The state for a health cause in lower case. Older servers report no cause, so their reason decides. */
+        /**
+         * The state for the lower-case name of a {@code NodeHealth.Cause}. Older servers report no cause, so the text
+         * {@code reason} decides. A newcomer (a node in no cluster yet) is {@link #OUTSIDE} unless it has stopped.
+         */
         public static State of(boolean isNewcomer, String cause, String reason) {
             State state = switch (cause) {
                 case "none", "replicas_differ" -> WORKING;

@@ -40,7 +40,7 @@ public final class Verdict {
     private final Map<NodeId, Report> reports;
     private final @Nullable NodeId leader;
 
-    /** The members that follow the leader, and store its entries. */
+    /** The healthy members that follow the leader, itself included. Members that were not asked are assumed to. */
     private final Set<NodeId> working;
 
     /** Why the reports allow no verdict; empty if they do. */
@@ -61,7 +61,8 @@ public final class Verdict {
     /**
      * Judges a group.
      *
-     * @param configuration the leader's, if one has answered; without members if no replica knows any
+     * @param configuration the leader's configuration if a leader has answered; it has no members if no replica knows
+     *     any
      * @param reports has no entry for a server that has not answered
      * @param isComplete whether all servers that could have a replica have answered
      */
@@ -79,7 +80,7 @@ public final class Verdict {
                 : counted.doubted(cannotBeAsked(counted.members(id -> possible.contains(id) && !counted.answers(id))));
     }
 
-    /** The verdict for reports without a list of members. */
+    /** A verdict of the kind {@code UNKNOWN}, with this reason and an empty configuration. */
     static Verdict unknown(Map<NodeId, Report> reports, String reason) {
         return new Verdict(new Configuration(ClusterId.NONE, List.of()), reports, reason);
     }
@@ -213,8 +214,8 @@ public final class Verdict {
      * majority. A server that has an outvoted replica itself is exempt from that, because it needs a restart to get the
      * corrected build.
      *
-     * @param groups the verdicts, by the names for the message
-     * @param index for each name, the entry that a voter must have applied to count
+     * @param groups the verdict of each group, by the name that the message uses for the group
+     * @param index for each group name, the log index that a voter must have applied to count towards the majority
      */
     public static Optional<String> objectionToStop(
             NodeId id, Map<String, Verdict> groups, ToLongFunction<String> index) {
@@ -245,7 +246,7 @@ public final class Verdict {
 
     private record Lack(boolean isCertain, String reason) {}
 
-    /** Why the group may have no majority without this server. */
+    /** Why stopping this server may leave no majority of voters that have applied {@code index}; otherwise empty. */
     private Optional<Lack> without(NodeId id, long index) {
         if (!configuration.isVoter(id) || (answers(id) && report(id).state() == State.STOPPED)) {
             return Optional.empty();
