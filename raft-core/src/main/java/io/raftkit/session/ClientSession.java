@@ -47,7 +47,10 @@ public final class ClientSession {
             super(isOwnThread);
         }
 
-        /** Withdraws the command if no attempt can have had an effect, and otherwise only ends the wait. */
+        /**
+         * Withdraws the command if no attempt to send it can have had an effect. Otherwise fails the future with an
+         * {@code UndecidedException}, and the command may still be applied.
+         */
         @Override
         public boolean cancel(boolean mayInterruptIfRunning) {
             if (!isDone() && withdraw().isPresent()) {
@@ -190,7 +193,7 @@ public final class ClientSession {
     /**
      * Proposes a command.
      *
-     * @param ticket from {@link #ticketFor}; 0 if the command is not prepared
+     * @param ticket from {@link #ticketFor}; 0 unless the command is a {@code PreparedCommand}
      */
     public CompletableFuture<Bytes> propose(Bytes command, long ticket) {
         return withoutAddress(submit(command, ticket));
@@ -227,8 +230,8 @@ public final class ClientSession {
     }
 
     /**
-     * Checks a command that is being prepared, and returns its ticket: the number that identifies a prepared command in
-     * its session. The command gets its sequence number only when it is proposed.
+     * Checks the content of a new {@code PreparedCommand}, and returns its ticket: the number that identifies it in its
+     * session. The command gets its sequence number only when it is proposed.
      */
     public long ticketFor(Bytes command) {
         link.check(addressed(command));
@@ -237,7 +240,7 @@ public final class ClientSession {
         }
     }
 
-    /** The handle of a prepared command. */
+    /** The encoded {@link Handle} of the {@code PreparedCommand} with this ticket. */
     public Bytes handle(Bytes command, long ticket) {
         return new Handle(link.cluster(), List.of(Command.unordered(id, ticket, addressed(command)))).encode();
     }
@@ -334,8 +337,8 @@ public final class ClientSession {
             }
             case EXPIRED -> expired();
             case ANSWERED -> {
-                // The cluster has discarded the result. If this is the first answer, the command is a prepared one that
-                // was applied long ago. Otherwise the answer is a late duplicate, and is ignored.
+                // The cluster has discarded the result. If this is the first answer, the command is a PreparedCommand
+                // that was applied or skipped long ago. Otherwise the answer is a late duplicate, and is ignored.
                 if (decided(sent, index)) {
                     command.answer.completeExceptionally(response.noLongerKept());
                 }
@@ -388,7 +391,10 @@ public final class ClientSession {
         sendAgain(sent, null);
     }
 
-    /** A later request was answered, so attempts before {@code next} without an answer are lost. */
+    /**
+     * Schedules a resend after a later request was answered: unanswered attempts with a number below {@code next} count
+     * as lost.
+     */
     synchronized void overtaken(long next) {
         window.arrivedBefore(next);
         retention.again();

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class Command {
     final long sequence;
 
-    /** The number that identifies a prepared command in its session; 0 if the command was not prepared. */
+    /** The number that identifies a {@code PreparedCommand} in its session; 0 for other commands. */
     final long ticket;
 
     final CompletableFuture<Bytes> answer;
@@ -41,7 +41,10 @@ final class Command {
     /** Whether an attempt may have had an effect although it failed. */
     boolean isUncertain;
 
-    /** Whether the caller has stopped waiting and has no handle, so that the command may be withdrawn. */
+    /**
+     * Whether the caller has stopped waiting and has no {@link Handle}, so that the command may be withdrawn (never
+     * applied).
+     */
     boolean isGivenUp;
 
     /** The last failure of an attempt that certainly had no effect. */
@@ -57,7 +60,7 @@ final class Command {
         this.bytes = bytes;
         this.previous = previous;
         this.answer = answer;
-        this.isUncertain = ticket != 0; // other processes can send a prepared command with its handle
+        this.isUncertain = ticket != 0; // other processes can send a PreparedCommand with its Handle
     }
 
     boolean isInFlight() {
@@ -65,7 +68,7 @@ final class Command {
     }
 
     /**
-     * Ends the attempt in flight, which has not decided the command.
+     * Ends the attempt in flight, after which the command's outcome is still unknown.
      *
      * @param failure null if the request is in the log, but was not applied
      */
@@ -100,8 +103,8 @@ final class Command {
     }
 
     /**
-     * The requests for this command's handle, by which any process can resolve its outcome. Earlier undecided commands
-     * come first, because a session applies commands in order.
+     * The requests for this command's {@link Handle}, by which any process can resolve its outcome. Earlier undecided
+     * commands come first, because a session applies commands in order.
      */
     List<SessionRequest> handOut(long session) {
         if (ticket != 0) {
@@ -117,7 +120,7 @@ final class Command {
         return List.copyOf(requests);
     }
 
-    /** The request in the handle of a prepared command. */
+    /** The request in the {@link Handle} of a {@code PreparedCommand}: it has a ticket instead of a sequence number. */
     static SessionRequest unordered(long session, long ticket, Bytes command) {
         return new SessionRequest.Apply(session, SessionRequest.UNORDERED, 0, ticket, command);
     }

@@ -30,13 +30,16 @@ final class CommandWindow {
     private static final long MIN_REACH_BYTES = 256 << 10;
     private static final long UNLIMITED = Long.MAX_VALUE;
 
-    /** The commands from the first undecided one on, without gaps. */
+    /** The commands from the first one with an unknown outcome on, without gaps. */
     private final Deque<Command> pending = new ArrayDeque<>();
 
     /** The pending commands that must be sent now, in order. */
     private final Deque<Command> unsent = new ArrayDeque<>();
 
-    /** The sequence numbers of commands with a handle, until the cluster has confirmed that it keeps their results. */
+    /**
+     * The sequence numbers of commands with a {@link Handle}, until the cluster has confirmed that it keeps their
+     * results.
+     */
     private final NavigableSet<Long> toKeep = new TreeSet<>();
 
     /** The send window in bytes, counted from the first pending command. */
@@ -82,10 +85,13 @@ final class CommandWindow {
         return lastSequence - pending.size();
     }
 
-    /** Records that an undecided command has a handle, so that others may send it and ask for its result. */
+    /**
+     * Records that a command with an unknown outcome has a {@link Handle}, so that other processes may send it and ask
+     * for its result.
+     */
     void hasHandle(Command command) {
         command.isUncertain = true;
-        if (command.ticket == 0) { // the results of prepared commands are always kept
+        if (command.ticket == 0) { // the cluster keeps a PreparedCommand's result without being asked
             toKeep.add(command.sequence);
         }
     }
@@ -94,7 +100,7 @@ final class CommandWindow {
         return !toKeep.isEmpty() && toKeep.first() <= decidedUpTo();
     }
 
-    /** The requests that make the cluster keep the results of the decided commands that have a handle. */
+    /** The requests that make the cluster keep the results of the answered commands that have a {@link Handle}. */
     List<KeepAlive> requestsToKeep(long session) {
         List<KeepAlive> requests = new ArrayList<>();
         NavigableSet<Long> due = toKeep.headSet(decidedUpTo(), true);

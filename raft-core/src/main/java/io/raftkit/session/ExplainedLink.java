@@ -1,6 +1,6 @@
 package io.raftkit.session;
 
-/** A link that can tell its sessions why it has stopped. */
+/** A {@code SessionLink} that can tell its sessions why it has stopped. */
 public interface ExplainedLink {
     String stopReason();
 }

@@ -13,7 +13,7 @@ import java.util.UUID;
  * (16 bytes) and the requests, each prefixed with its length.
  *
  * @param requests those of all commands from the first undecided one up to this one, because a session applies them in
- *     their order; for a prepared command, only its own
+ *     their order; for a {@code PreparedCommand}, only its own
  */
 record Handle(ClusterId cluster, List<SessionRequest> requests) {
     private static final int CLUSTER_BYTES = 2 * Long.BYTES;

@@ -56,14 +56,17 @@ public final class OutcomeQuery {
     private final AtomicInteger decided = new AtomicInteger();
 
     /**
-     * The positions of commands that a node has refused. A Skip request replaces each: it returns the result if another
-     * node has accepted the command before, and lets the later commands proceed.
+     * The positions in the handle's requests of commands that a node has refused. A Skip request replaces each: it
+     * returns the result if another node has accepted the command before, and lets the later commands proceed.
      */
     private final Set<Integer> refused = ConcurrentHashMap.newKeySet();
 
     private volatile String refusal = "it was refused or withdrawn";
 
-    /** Why the latest round failed. Becomes part of the exception's message if the query ends without an outcome. */
+    /**
+     * Why the latest round (one sending of the handle's requests) failed. Becomes part of the exception's message if
+     * the query ends without an outcome.
+     */
     private volatile String lastFailure = "";
 
     /**
@@ -114,7 +117,10 @@ public final class OutcomeQuery {
         return answer;
     }
 
-    /** Probes and enforces the deadline by a chain of short timers. One long timer would keep the handle in memory. */
+    /**
+     * Sends keep-alive requests while the handle's requests are unanswered, and enforces {@code maxWait}, by a chain of
+     * short timers. One long timer would keep the handle in memory.
+     */
     private void watch(long begunAt, int seenRound) {
         Duration left = maxWait.minusNanos(link.nanoTime() - begunAt);
         if (left.compareTo(PROBE_INTERVAL) <= 0) {
@@ -156,7 +162,10 @@ public final class OutcomeQuery {
         }
     }
 
-    /** Starts the round after {@code lastRound}, unless another call has already started it. */
+    /**
+     * Sends the handle's requests that lack a final answer, as round {@code lastRound + 1}, unless another call has
+     * already started that round.
+     */
     private void sendAfter(int lastRound) {
         if (answer.isDone() || !round.compareAndSet(lastRound, lastRound + 1)) {
             return;

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Asks the cluster to keep the results of commands that have a handle. Until the cluster confirms, the
+ * Asks the cluster to keep the results of commands that have a {@link Handle}. Until the cluster confirms, the
  * {@link CommandWindow} does not acknowledge those results, because an acknowledgement would discard them.
  */
 final class ResultRetention {
@@ -26,7 +26,9 @@ final class ResultRetention {
         this.link = link;
     }
 
-    /** Sends the requests that are due, unless earlier ones are under way. The caller holds the session's lock. */
+    /**
+     * Schedules the requests to keep results, unless earlier ones are in flight. The caller holds the session's lock.
+     */
     void begin() {
         if (!isBusy) {
             again();

@@ -23,7 +23,8 @@ final class SessionBacklog {
     private final CommandWindow window;
     private final SessionLink link;
 
-    // The rate is measured over both rounds. Both become null when the window empties, until the next answer.
+    // The rate of answers is measured over both periods. Both are null from when no command is pending until the next
+    // answer.
     private @Nullable Round previous;
     private @Nullable Round current;
 

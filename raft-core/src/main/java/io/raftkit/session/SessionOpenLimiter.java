@@ -20,7 +20,7 @@ public final class SessionOpenLimiter {
     /** The maximum queue length, about 10 MiB of heap. A time limit alone would let a flood fill the heap. */
     private static final int MAX_WAITING = 20_000;
 
-    /** A link that uses a limiter when it opens sessions. */
+    /** A {@code SessionLink} that uses a limiter when it opens sessions. */
     public interface Owner {
         SessionOpenLimiter openings();
     }

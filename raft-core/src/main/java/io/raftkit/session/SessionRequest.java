@@ -28,10 +28,10 @@ public sealed interface SessionRequest {
      * Applies a command once, however often it is sent.
      *
      * @param sequence the number of the command in its session, from 1 on without gaps; {@link #UNORDERED} for a
-     *     prepared command that is sent by its handle
+     *     {@code PreparedCommand} that is sent by its {@link Handle}
      * @param answered the client has the answers up to this number, so that they can be discarded
-     * @param ticket the number of a prepared command, which is applied once under whichever sequence numbers it is
-     *     sent; 0 for others. Tickets may have gaps
+     * @param ticket the number of a {@code PreparedCommand}, which is applied once under whichever sequence numbers it
+     *     is sent; 0 for others. Tickets may have gaps
      * @param command the input of the state machine
      */
     record Apply(long session, long sequence, long answered, long ticket, Bytes command) implements SessionRequest {
@@ -59,7 +59,7 @@ public sealed interface SessionRequest {
      * Keeps an idle session open.
      *
      * @param keep if bit i is set, the result of command {@code keepFrom + i} is kept even after the client has it,
-     *     because a handle may ask for it
+     *     because the holder of its {@link Handle} may ask for it
      */
     record KeepAlive(long session, long answered, long keepFrom, long keep) implements SessionRequest {
         public KeepAlive(long session, long answered) {
@@ -92,7 +92,7 @@ public sealed interface SessionRequest {
     /** The sequence number of a request that has no place in the order of its session. */
     long UNORDERED = 0;
 
-    /** Bytes that a request adds to a command. */
+    /** Bytes that an {@link Apply} request adds to a command; a ticket adds 8 more. */
     int HEADER_BYTES = 1 + 3 * Long.BYTES;
 
     byte OPEN = 1;
@@ -181,7 +181,7 @@ public sealed interface SessionRequest {
     }
 
     /**
-     * Decodes the result of {@link #encode}; a command shares its bytes.
+     * Decodes the result of {@link #encode}; a decoded command shares the bytes of {@code encoded}.
      *
      * @throws IllegalArgumentException if the bytes are not a request
      */
@@ -227,8 +227,8 @@ public sealed interface SessionRequest {
     }
 
     /**
-     * Reads the ticket of a prepared command, which must be positive. With ticket 0, the request would pass for an
-     * unprepared command, and could reach the log while members still run releases that cannot decode it.
+     * Reads the ticket (number) of a {@code PreparedCommand}, which must be positive. With ticket 0, the request would
+     * pass for an unprepared command, and could reach the log while members still run releases that cannot decode it.
      */
     private static long ticket(ByteBuffer source) {
         long ticket = source.getLong();

@@ -14,11 +14,13 @@ import io.raftkit.model.Bytes;
 public record SessionResponse(Status status, Bytes result) {
     /** The outcome of a request. */
     public enum Status {
-        /** It was applied, now or before. */
+        /** The request was applied, now or before. */
         DONE(0),
         /** The session does not exist any more, and the command was not applied by this request. */
         EXPIRED(1),
-        /** A command before it has not arrived yet: send both again, in their order. */
+        /**
+         * Not applied, because an earlier command of the session has not arrived yet: send both again, in their order.
+         */
         TOO_EARLY(2),
         /** Not applied: the client must first acknowledge earlier answers. */
         TOO_MANY_ANSWERS(3),
@@ -26,7 +28,7 @@ public record SessionResponse(Status status, Bytes result) {
         TOO_MANY_SESSIONS(4),
         /** The command was not applied, and never will be. */
         SKIPPED(5),
-        /** The command was decided before, and its answer is discarded. See {@link #APPLIED_BEFORE}. */
+        /** The command was applied or skipped before, and its answer is discarded. See {@link #APPLIED_BEFORE}. */
         ANSWERED(6);
 
         private static final Status[] ALL = values();

@@ -14,12 +14,15 @@ import org.jspecify.annotations.Nullable;
 public final class CommandProbe {
     private static final ThreadLocal<@Nullable List<Arrival>> CURRENT = new ThreadLocal<>();
 
-    /** A command as a layer receives it. */
+    /** The bytes of a command as a nested state machine ({@code layer}) receives them. */
     public record Arrival(SchemaProvider layer, Bytes command) {}
 
     private CommandProbe() {}
 
-    /** Returns the layers that the command reaches; empty if a wrapper rejects the command. */
+    /**
+     * Returns the nested state machines that the command reaches, each with the bytes it receives; empty if a wrapper
+     * rejects the command.
+     */
     public static List<Arrival> arrivals(StateMachine machine, Bytes command) {
         List<Arrival> arrivals = new ArrayList<>();
         CURRENT.set(arrivals);

@@ -40,7 +40,7 @@ public record Schema(List<Node> nodes) {
         MAP
     }
 
-    /** How a reader treats a named part of a type. The ordinals are stored. */
+    /** How a decoder treats a {@link Part} of a type, such as a field or an enum constant. The ordinals are stored. */
     public enum Role {
         /** The part is read if it is present. */
         PLAIN,
@@ -56,7 +56,7 @@ public record Schema(List<Node> nodes) {
 
     /** A field, subtype, constant or the content of a container; {@code type} is the index of a node, or -1. */
     public record Part(Role role, int type, String detail) {
-        /** A part without a type. */
+        /** A {@code Part} without a type, such as an enum constant. */
         public static Part of(Role role) {
             return new Part(role, -1, "");
         }
@@ -110,7 +110,7 @@ public record Schema(List<Node> nodes) {
             return index;
         }
 
-        /** The types so far. */
+        /** Returns the schema of the types that were added so far. */
         public Schema build() {
             return new Schema(List.copyOf(nodes));
         }
@@ -142,7 +142,7 @@ public record Schema(List<Node> nodes) {
         return nodes.get(0);
     }
 
-    /** The type of a part; opaque if there is none. */
+    /** The type of the {@link Part} of {@code owner} with this name; {@link Node#OPAQUE} if it is absent or untyped. */
     public Node typeOf(Node owner, String part) {
         Part found = owner.parts.get(part);
         return found == null || found.type < 0 ? Node.OPAQUE : nodes.get(found.type);

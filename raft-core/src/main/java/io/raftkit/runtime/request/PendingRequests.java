@@ -18,9 +18,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests of this node's clients that have no answer yet. Their size is limited by {@code maxPendingBytes} and by
- * the host, and each fails after {@code requestTimeout}. Thread-safe; callers hold this object's lock for steps that
- * belong together.
+ * Requests of this node's clients that have no answer yet. Their size is limited by {@code maxPendingBytes} and by the
+ * host's memory limit, and each fails after {@code requestTimeout}. Thread-safe; callers hold this object's lock for
+ * steps that belong together.
  */
 final class PendingRequests<R extends PendingRequests.Request> {
     /** Above this many forwarded requests, those that have timed out are removed. */
@@ -44,7 +44,7 @@ final class PendingRequests<R extends PendingRequests.Request> {
             return timeoutException(timeout);
         }
 
-        /** The futures of its clients. Asked for after the request was removed. */
+        /** The futures of the request's clients. Called after the request was removed from the pending ones. */
         List<? extends CompletableFuture<?>> futures();
 
         /** Completes the futures of its clients, each with an exception of its own. */
@@ -186,7 +186,10 @@ final class PendingRequests<R extends PendingRequests.Request> {
         ids.forEach(forwarded::add);
     }
 
-    /** Records the leader's answer. Returns false if the request was not forwarded, or was given up since. */
+    /**
+     * Records the leader's answer. Returns false if the request was not forwarded, or was given up since, by a timeout
+     * or {@link #removeForwarded}.
+     */
     boolean answered(RequestId id) {
         return !forwarded.isEmpty() && forwarded.remove(id);
     }

@@ -93,7 +93,7 @@ final class ProposalLoadShedder {
         backlog.refused();
     }
 
-    /** See {@link Backlog#served}. On the apply loop. */
+    /** Calls {@link Backlog#served}, and then admits or refuses queued commands. On the apply loop. */
     void served(int count, long left, long begun, long now) {
         backlog.served(count, left, begun, now);
         if (hasWaiting) {
@@ -115,7 +115,7 @@ final class ProposalLoadShedder {
         return advance();
     }
 
-    /** Returns the commands to refuse. */
+    /** Admits queued commands while there is room. If the oldest is overdue, removes and returns all, to be refused. */
     private synchronized List<Proposal> advance() {
         long now = apply.nanoTime();
         List<Proposal> refused = List.of();

@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers queries from their {@link QueryCapture}, on a few loops that are opened when they are needed. A waiting query
- * keeps its view of the state alive, so it waits for a short time only. Thread-safe; the application is never called
- * under the lock.
+ * Answers queries from their {@link QueryCapture}, on a few event loops that are opened when they are needed. A waiting
+ * query keeps its view of the state alive, so it waits for a short time only. Thread-safe; the application is never
+ * called under the lock.
  */
 final class QueryPool {
     private static final Logger LOG = LoggerFactory.getLogger(QueryPool.class);
@@ -57,7 +57,10 @@ final class QueryPool {
         this.maxWaitNanos = timeoutNanos / 4;
     }
 
-    /** Completes {@code read} from a capture of the state at {@code index}, and closes the capture. */
+    /**
+     * Completes {@code read} from a capture of the state at {@code index}, or refuses the read if the pool is
+     * overloaded. Closes the capture either way.
+     */
     void add(Read read, ReadBatch batch, QueryCapture<Bytes> capture, long index) {
         Job job = new Job(read, batch, capture, index, apply.nanoTime());
         read.markBegun(false);

@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** A query and its future. Without a query, the read only waits for its index. */
+/** A query and its future. Without a query, the read only waits until its batch's index is applied. */
 final class Read extends IndexedAnswer {
     /** Heap bytes per read, besides the query: its future and its place in the batch. */
     private static final long OVERHEAD_BYTES = 128;
@@ -16,7 +16,7 @@ final class Read extends IndexedAnswer {
     final @Nullable Bytes query;
     private final @Nullable CancellationScope caller = CancellationScope.current();
 
-    /** Set before the future is returned. */
+    /** The batch that contains this read. Set before the future is returned to the caller. */
     @Nullable
     ReadBatch batch;
 

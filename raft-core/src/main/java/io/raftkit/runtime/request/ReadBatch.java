@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads that need the same index. The batch stays pending until all are answered, so that they time out if a query or a
- * callback blocks. Guarded by {@link #pending} until it is being answered; then its reads no longer change.
+ * Reads that wait for the same log index to be applied. The batch stays pending until all are answered, so that they
+ * time out if a query or a callback blocks. Guarded by {@link #pending} until it is being answered; then its reads no
+ * longer change.
  */
 final class ReadBatch implements PendingRequests.Request {
     /** How the index is found that the state must have applied. */
@@ -97,7 +98,10 @@ final class ReadBatch implements PendingRequests.Request {
         return reads;
     }
 
-    /** Removes a read whose caller no longer waits, and the batch with the last one. */
+    /**
+     * Removes a read whose caller no longer waits, unless the batch is being answered. Removes the batch from the
+     * pending requests if no read is left.
+     */
     void giveUp(Read read) {
         synchronized (pending) {
             if (isBeingAnswered || !isPending() || !reads.remove(read)) {
@@ -129,7 +133,10 @@ final class ReadBatch implements PendingRequests.Request {
         }
     }
 
-    /** Keeps the batch pending until {@link #release}. Returns false if it has ended. */
+    /**
+     * Marks the batch as being answered, and keeps it pending until {@link #release}. Returns false if it is no longer
+     * pending, for example after its timeout.
+     */
     boolean retain() {
         synchronized (pending) {
             users++;

@@ -24,8 +24,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Passes reads whose index is applied to the state machine, in their order. After 20 ms of queries, the other tasks of
- * the apply loop get a turn, so reads and writes alternate. A read that waits sees a later state, which every
- * consistency allows. Used on the apply loop, unless a method says otherwise.
+ * the apply loop get a turn, so reads and writes alternate. A read that waits sees a later state, which every read
+ * consistency level allows. Used on the apply loop, unless a method says otherwise.
  */
 public final class ReadQueue implements RiskSource {
     private static final long TURN_NANOS = 20_000_000;
@@ -58,18 +58,18 @@ public final class ReadQueue implements RiskSource {
 
     private volatile long turnBegunAt;
 
-    /** The next read of the first batch. */
+    /** The position of the next read to serve in the first of {@link #batches}. */
     private int position;
 
     private long lastApplied;
 
-    /** Whether a turn has ended, and the next one is scheduled. */
+    /** Whether queries have used up their time slice ({@link #TURN_NANOS}), and the next slice is scheduled. */
     private boolean isYielding;
 
-    /** Whether reads have been waiting since a turn ended. */
+    /** Whether the queue has not been drained since queries last used up their time slice ({@link #TURN_NANOS}). */
     private boolean isStanding;
 
-    // A turn may consist of many tasks, each with a few reads.
+    // A turn is a time slice of TURN_NANOS for queries. It may consist of many tasks, each with a few reads.
     private long nanosInTurn;
     private int readsInTurn;
 
@@ -98,8 +98,9 @@ public final class ReadQueue implements RiskSource {
     }
 
     /**
-     * Whether no turn has started for {@code requestTimeout}, so that the backlog's limit is stale. Queries are then
-     * admitted and left waiting: a client switches servers if it gets no answer, but not if it is refused.
+     * Whether no time slice for queries has started for {@code requestTimeout}, so that the backlog's limit is stale.
+     * Queries are then admitted and left waiting: a client switches servers if it gets no answer, but not if it is
+     * refused.
      */
     private boolean isStuck() {
         return apply.nanoTime() - turnBegunAt
@@ -168,7 +169,7 @@ public final class ReadQueue implements RiskSource {
         }
     }
 
-    /** Starts the next turn, and refuses the queued queries that could not be answered in time. */
+    /** Starts the next time slice for queries, and refuses the queued queries that could not be answered in time. */
     private void beginTurn() {
         List<Read> waiting = new ArrayList<>();
         batches.forEach(batch -> waiting.addAll(batch.unanswered()));

@@ -17,7 +17,7 @@ final class ReadsByIndex {
     private int size;
     private int cleanupSize = MIN_CLEANUP_SIZE;
 
-    /** Removes reads that are not {@code isPending} any more. */
+    /** Creates an empty collection. Its cleanup removes the reads for which {@code isPending} is false. */
     ReadsByIndex(Predicate<RequestId> isPending) {
         this.isPending = isPending;
     }

@@ -40,7 +40,7 @@ public interface StartedNode {
 
     NodeLoops loops();
 
-    /** One consistent view of the node, taken after the latest step. */
+    /** One consistent view of the node, taken after the latest step of the Raft core. */
     NodeStatus status();
 
     /** Takes a snapshot that contains all entries applied so far. */

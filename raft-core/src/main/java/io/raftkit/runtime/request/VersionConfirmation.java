@@ -82,8 +82,8 @@ final class VersionConfirmation {
     }
 
     /**
-     * Whether the version is fully active. Its number is not enough, because changed schemas may be held under the
-     * active version's number.
+     * Whether the application version is fully active. Comparing numbers is not enough: schemas that were changed
+     * without raising the version may still await confirmation ({@code holdVersion}).
      */
     private boolean isInForce() {
         NodeStatus status = node.status();

@@ -69,7 +69,7 @@ public final class EventFeed {
         keptBytes.onShortage(bytes -> shrinkTo(bytes, 0));
     }
 
-    /** Takes the events of the entry that is being applied. */
+    /** The consumer that collects the events of the entry that is being applied. */
     Consumer<Bytes> publisher() {
         return publisher;
     }
@@ -90,7 +90,7 @@ public final class EventFeed {
         keptBytes.reclaim();
     }
 
-    /** Drops the oldest events, but keeps those of at least this many entries. */
+    /** Drops the oldest events, until at most {@code bytes} remain, but keeps those of {@code leastEntries} entries. */
     private synchronized void shrinkTo(long bytes, int leastEntries) {
         while (keptBytes.used() > bytes && kept.size() > leastEntries) {
             Published oldest = kept.pollFirstEntry().getValue();
@@ -107,7 +107,7 @@ public final class EventFeed {
         }
     }
 
-    /** The state was replaced by that of a snapshot up to {@code index}. */
+    /** Drops all kept events, because a snapshot up to {@code index} has replaced the state. */
     public void restored(long index) {
         current.clear(); // events of a command that failed on corrupt data
         synchronized (this) {

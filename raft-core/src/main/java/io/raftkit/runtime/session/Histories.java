@@ -5,7 +5,10 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** Limits the histories of all sessions together. The largest one shrinks, so a busy client does not harm others. */
+/**
+ * Limits the total size of all sessions' {@link History} objects. The largest one shrinks, so a busy client does not
+ * harm others.
+ */
 final class Histories {
     /** Fixed by {@code Levels.REVISED_RULES}: all replicas must use the same limit. */
     static final long MAX_BYTES = 64 << 20;

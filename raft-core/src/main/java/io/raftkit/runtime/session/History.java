@@ -31,7 +31,10 @@ final class History {
 
     private final Outcomes tickets = new Outcomes();
 
-    /** Encoded responses by sequence number or negated ticket, the oldest first. */
+    /**
+     * Encoded responses, the oldest first. The key is the sequence number, or the negated ticket (number) of a
+     * {@code PreparedCommand}.
+     */
     private final Map<Long, Bytes> results = new LinkedHashMap<>();
 
     private long resultBytes;
@@ -48,7 +51,10 @@ final class History {
         return resultBytes + sequences.bytes() + tickets.bytes();
     }
 
-    /** Marks the outcomes up to this sequence number as unknown, because their feature level did not record them. */
+    /**
+     * Marks the outcomes up to this sequence number as unknown: those commands were applied at a feature level that
+     * records no outcomes.
+     */
     void beginAfter(long sequence) {
         sequences.forgetUpTo(sequence);
     }
@@ -57,12 +63,12 @@ final class History {
         sequences.add(sequence, false);
     }
 
-    /** Keeps the answer to a command that has a handle. */
+    /** Keeps a command's answer, so that a client can ask for it later with the command's {@code Handle}. */
     void keep(long sequence, Bytes answer) {
         keepResult(sequence, answer);
     }
 
-    /** Records the first answer to a prepared command. */
+    /** Records the outcome and, unless it was skipped, the answer of the {@code PreparedCommand} with this ticket. */
     void decided(long ticket, Bytes answer) {
         tickets.add(ticket, !isSkipped(answer));
         if (!isSkipped(answer)) {
@@ -79,7 +85,7 @@ final class History {
         }
     }
 
-    /** The answer to a command that is decided. */
+    /** The encoded response for a command that was already applied or skipped; only a status if no result is kept. */
     Bytes ofSequence(long sequence) {
         Bytes kept = sequence > 0 ? results.get(sequence) : null;
         if (kept != null) {
@@ -92,7 +98,10 @@ final class History {
         };
     }
 
-    /** The answer to a prepared command; null if it certainly is not decided. */
+    /**
+     * The encoded response for the {@code PreparedCommand} with this ticket; null if the command was certainly neither
+     * applied nor skipped.
+     */
     @Nullable
     Bytes ofTicket(long ticket) {
         Bytes kept = ticket > 0 ? results.get(-ticket) : null;

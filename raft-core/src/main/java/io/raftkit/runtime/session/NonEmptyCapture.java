@@ -4,7 +4,10 @@ import io.raftkit.spi.StateMachine.Capture;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** Fails if a state machine writes nothing: it then relies on the replay of its log, which no checkpoint may skip. */
+/**
+ * A capture that fails if the state machine writes nothing. Such a state machine relies on the replay of its whole log,
+ * so a restart must not begin from a checkpoint.
+ */
 public final class NonEmptyCapture implements Capture {
     /** The state machine has written nothing. */
     public static final class EmptyException extends IOException {
@@ -40,7 +43,9 @@ public final class NonEmptyCapture implements Capture {
         }
     }
 
-    /** Checks the capture without keeping it, and ends it at its first byte. */
+    /**
+     * Throws {@link EmptyException} if the capture is empty. Stores nothing, and aborts the writing at the first byte.
+     */
     void probe() throws IOException {
         OutputStream closed = OutputStream.nullOutputStream();
         closed.close();

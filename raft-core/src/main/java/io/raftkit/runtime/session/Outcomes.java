@@ -32,7 +32,7 @@ final class Outcomes {
 
     private record Run(long last, boolean isApplied) {}
 
-    /** By their first number. */
+    /** The runs of consecutive commands with the same outcome, by their first number. */
     private final NavigableMap<Long, Run> runs = new TreeMap<>();
 
     private long forgotten;

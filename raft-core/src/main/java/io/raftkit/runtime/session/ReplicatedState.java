@@ -89,7 +89,7 @@ public final class ReplicatedState {
     /**
      * Applies a command, or a request of a session.
      *
-     * @param levels the levels that are active at the entry
+     * @param levels the feature level and application version that are active at the entry
      * @param ownVersion the application version of this state machine
      */
     public Bytes apply(LogEntry entry, Levels levels, int ownVersion) {
@@ -136,7 +136,7 @@ public final class ReplicatedState {
         return true;
     }
 
-    /** As of the last entry; null until one is applied or restored. */
+    /** The configuration as of the last applied entry; null until a configuration is applied or restored. */
     public @Nullable Configuration configuration() {
         return configuration;
     }
@@ -149,7 +149,7 @@ public final class ReplicatedState {
         return sessions.declarations;
     }
 
-    /** Rises whenever the configuration or the declarations may have changed. */
+    /** Rises whenever the configuration or the members' version {@link Declarations} may have changed. */
     public long versionChanges() {
         return versionChanges;
     }
@@ -268,7 +268,10 @@ public final class ReplicatedState {
         return Bytes.wrap(copy.toByteArray());
     }
 
-    /** Applies entries to the same state machine without events or checksums. A restore must follow. */
+    /**
+     * Returns a consumer for a trial replay: it applies entries to the same state machine, without publishing events or
+     * recording checksums. The state must be restored afterwards.
+     */
     public Consumer<LogEntry> trial(int ownVersion) {
         ReplicatedState trial = new ReplicatedState(application, new EventFeed(), schemas);
         if (restoredIndex > 0) {
@@ -282,7 +285,9 @@ public final class ReplicatedState {
         };
     }
 
-    /** Undoes a first {@link #restore} that has failed. */
+    /**
+     * Resets the state machine to the copy from {@link #captureInitial}, after the first {@link #restore} has failed.
+     */
     public void restoreInitial(Bytes copy) throws IOException {
         schemas.ownScope().restore(machine, copy.asInputStream());
     }
@@ -310,31 +315,37 @@ public final class ReplicatedState {
         }
     }
 
-    /** A commit of the state on disk is durable. From any thread. */
+    /**
+     * Tells the state's verifier, if it is a {@link StateDamage}, that a commit of the state on disk is durable. From
+     * any thread.
+     */
     public void committed(SnapshotMetadata metadata) {
         if (application.verifier() instanceof StateDamage files) {
             files.committed(metadata);
         }
     }
 
-    /** The position that a durable state machine must commit together with the state. */
+    /** The encoded {@link StatePosition} that a durable state machine must commit together with the state. */
     public Bytes position(SnapshotMetadata metadata) {
         return position(metadata, Bytes.EMPTY);
     }
 
-    /** A position with the sizes of the log up to it. */
+    /** An encoded {@link StatePosition} that includes {@code logSizes}, the byte counts of {@code TrailingLog}. */
     public Bytes position(SnapshotMetadata metadata, Bytes logSizes) {
         return new StatePosition(metadata, sessions, owner == null ? null : owner.with(first), logSizes).encode();
     }
 
-    /** The log sizes stored in the position that {@link #resume} has found; empty from the second call on. */
+    /**
+     * The byte counts of {@code TrailingLog} in the {@link StatePosition} that {@link #resume} has found; empty from
+     * the second call on.
+     */
     public Bytes takeLogSizes() {
         Bytes sizes = resumedLogSizes;
         resumedLogSizes = Bytes.EMPTY;
         return sizes;
     }
 
-    /** Continues with the state on disk, if that is the one after {@code last}. */
+    /** Continues with the state on disk if its last entry is {@code last}, and returns whether it is. */
     public boolean resume(LogId last) {
         StatePosition stored = StatePosition.of(application);
         if (stored == null || !stored.metadata().lastIncluded().equals(last)) {
@@ -345,7 +356,7 @@ public final class ReplicatedState {
         return true;
     }
 
-    /** The declarations at the snapshot or state from which a node starts. */
+    /** The members' declared versions and schemas in the snapshot or state on disk from which a node starts. */
     public static Declarations declarationsAt(Snapshot beginning, ApplicationState application, SnapshotStore store)
             throws IOException {
         StatePosition stored = StatePosition.of(application);

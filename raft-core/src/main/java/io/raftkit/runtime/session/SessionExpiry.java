@@ -41,7 +41,7 @@ public final class SessionExpiry {
     /** The most sessions that one entry expires, to limit its size. The others wait for the next check. */
     private static final int MAX_AT_ONCE = 1_000;
 
-    /** The last request of a session, and the time since this leader noticed it. */
+    /** The log index of a session's last request, and the time since this leader noticed that request. */
     private record Heard(long index, long silentNanos) {}
 
     private final ReplicatedState state;
@@ -68,7 +68,10 @@ public final class SessionExpiry {
      */
     private long quietWait;
 
-    /** The extended wait of a quiet leader. The next check may count this time on top of {@link #MAX_STEP_NANOS}. */
+    /**
+     * The extended delay between two checks on the leader of a quiet (idle) group. The next check may count this time
+     * on top of {@link #MAX_STEP_NANOS}.
+     */
     private long plannedWait;
 
     /** Counts the timers, so that a replaced one does nothing. */
@@ -121,8 +124,9 @@ public final class SessionExpiry {
     }
 
     /**
-     * A quiet follower needs no timer: it applies an entry when it becomes the leader. A quiet leader waits for half of
-     * the time that is left, so that a pause of its process within that wait still expires no session.
+     * Schedules the next check. In a quiet (idle) group, a follower needs no timer: it applies an entry when it becomes
+     * the leader. The leader of such a group waits for up to half of the time until the next expiry, so that a pause of
+     * its process within that wait still expires no session.
      */
     private void scheduleNext(Consumer<SessionRequest> propose) {
         isScheduled = false;

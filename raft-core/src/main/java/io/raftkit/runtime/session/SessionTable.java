@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  *     5 again: answers "b"     6: applies it     7: too early, 6 is missing
  * </pre>
  *
- * <p>From {@code Levels.REVISED_RULES} on, each session also has a {@link History}, which answers its handles.
+ * <p>From {@code Levels.REVISED_RULES} on, each session also has a {@link History}, from which a client can learn a
+ * command's outcome later.
  */
 final class SessionTable {
     static final int MAX_SESSIONS = 100_000;
@@ -54,10 +55,10 @@ final class SessionTable {
         final long id;
         final int timeoutMillis;
 
-        /** The entry with its last request. */
+        /** The log index of the session's last request. */
         long lastIndex;
 
-        /** The number of the last command that was applied. */
+        /** The sequence number of the last command that was applied or skipped. */
         private long applied;
 
         /** The encoded responses to the last commands, the latest last. */
@@ -79,7 +80,9 @@ final class SessionTable {
         }
     }
 
-    /** Identifies a request's command, and says whether the entry's feature level records histories. */
+    /**
+     * Identifies a request's command, and says whether sessions record a {@link History} at the entry's feature level.
+     */
     private record Slot(long sequence, long ticket, boolean hasHistory) {}
 
     private final Map<Long, Session> sessions = new TreeMap<>();
@@ -102,7 +105,7 @@ final class SessionTable {
     /**
      * Applies the request in the entry at {@code index}.
      *
-     * @param levels the levels active at the entry
+     * @param levels the feature level and application version that are active at the entry
      * @param apply applies a command to the state machine and returns its result
      * @param ended is called for each session that ends by this request
      * @return the encoded {@link SessionResponse}
@@ -117,8 +120,8 @@ final class SessionTable {
         if (request instanceof SessionRequest.Apply command) {
             Session session = heard(index, command.session(), command.answered());
             if (session != null && command.ticket() != 0 && !hasHistory) {
-                // This is a prepared command, but the feature level for those is not active. The proposing node relied
-                // on a configuration that was never committed.
+                // A ticket marks a PreparedCommand, but the feature level for those is not active. The proposing node
+                // relied on a configuration that was never committed.
                 return status(Status.TOO_EARLY);
             }
             return decide(
@@ -162,7 +165,7 @@ final class SessionTable {
         return levels.features() >= Levels.REVISED_RULES;
     }
 
-    /** Handles a command or its skip: answers it again, refuses it, or performs it. */
+    /** Handles an {@code Apply} or {@code Skip} request: repeats its earlier response, refuses it, or performs it. */
     private Bytes decide(@Nullable Session session, Slot slot, Supplier<Bytes> perform) {
         if (session == null) {
             return status(Status.EXPIRED);
@@ -193,7 +196,10 @@ final class SessionTable {
         return answer;
     }
 
-    /** Performs a prepared command, unless that was done before. */
+    /**
+     * Performs the {@code PreparedCommand} with this ticket, unless the session's history already has a response for
+     * it.
+     */
     private Bytes once(Session session, long ticket, Supplier<Bytes> perform) {
         Bytes before = session.history.ofTicket(ticket);
         if (before != null) {
@@ -271,7 +277,7 @@ final class SessionTable {
         return answer.length() + OVERHEAD_BYTES;
     }
 
-    /** The encoded form, for a snapshot with these levels. */
+    /** The encoded form, in the format of the feature level in {@code levels}. */
     Bytes encode(Levels levels) {
         ByteArrayOutputStream encoded = new ByteArrayOutputStream();
         try (DataOutputStream target = new DataOutputStream(encoded)) {

@@ -23,8 +23,8 @@ import java.util.HexFormat;
  *   3   the same, with the declarations of versions after the sessions; the state alone if there are neither
  * </pre>
  *
- * <p>So an application on bytes and without sessions can read its own snapshots, although its cluster raises the level
- * by itself.
+ * <p>So an application with an untyped state machine and no sessions can parse its own snapshot files, although its
+ * cluster raises the feature level automatically.
  *
  * @param state the rest of the snapshot
  */
@@ -86,7 +86,7 @@ record SnapshotContent(SessionTable sessions, InputStream state) {
         };
     }
 
-    /** Holds back the first bytes of a state for as long as they may be the mark. */
+    /** Holds back the first bytes of a state for as long as they may be the start of {@link #MARK}. */
     private static final class Unmarked extends OutputStream implements FileLinks.Output {
         private final OutputStream target;
         private final Bytes noSessions;

@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.util.UUID;
 
 /**
- * The node that has committed a state on disk.
+ * Identifies the node that has committed the state of a {@code DurableStateMachine} to disk.
  *
  * @param incarnation the incarnation of the node's log
  * @param firstState the digest of the node's state before entry 1; empty if that is unknown

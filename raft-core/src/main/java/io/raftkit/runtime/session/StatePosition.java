@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The position that the node stores in each commit of a {@link DurableStateMachine}: the last entry that the state
  * contains, and the sessions of clients if the cluster uses them. Both must be captured at the same moment as the
- * state. The owner follows at the end, where earlier versions neither write nor read it. {@code MapDbState} reads
- * the configuration, to learn the feature level.
+ * state. The {@link StateOwner} follows at the end, where earlier releases neither write nor read it.
+ * {@code MapDbState} reads the configuration, to learn the feature level.
  */
 public final class StatePosition {
     private static final int VERSION = 1;
@@ -28,7 +28,10 @@ public final class StatePosition {
     private final SessionTable sessions;
     private final @Nullable StateOwner owner;
 
-    /** The sizes of the entries up to here. They follow the owner, where earlier releases read no further. */
+    /**
+     * The encoded byte counts of the applied log, from {@code TrailingLog}. They are stored after {@link #owner}, where
+     * earlier releases stop reading.
+     */
     private final Bytes logSizes;
 
     StatePosition(SnapshotMetadata metadata, SessionTable sessions, @Nullable StateOwner owner, Bytes logSizes) {
@@ -41,7 +44,7 @@ public final class StatePosition {
     /**
      * The position of the state on disk; null if the state machine has none.
      *
-     * @throws StorageException if the state machine returns bytes that no commit was given
+     * @throws StorageException if the state machine returns bytes that are not an encoded position
      */
     public static @Nullable StatePosition of(ApplicationState application) {
         return of(application.storedPosition());
@@ -71,7 +74,7 @@ public final class StatePosition {
         return sessions;
     }
 
-    /** The node that has committed the state; null if that was an earlier version. */
+    /** The node that has committed the state; null if none was stored, as by earlier releases of RaftKit. */
     public @Nullable StateOwner owner() {
         return owner;
     }

@@ -29,8 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state of the last clean stop, as the {@link CheckpointStore} holds it (ADR 0064). Only the active version writes
- * one, so its metadata names that version. {@code docs/internals/FORMATS.md} describes the bytes. From any thread.
+ * The state of the last clean stop, as the {@link CheckpointStore} holds it (ADR 0064). Only a node that runs the
+ * active application version writes one, so its metadata names that version. {@code docs/internals/FORMATS.md}
+ * describes the bytes. From any thread.
  */
 @NodeScope
 public final class Checkpoint {
@@ -105,7 +106,10 @@ public final class Checkpoint {
         delete();
     }
 
-    /** The last entry of the checkpoint if this version should start from it; otherwise 0. */
+    /**
+     * The checkpoint's last index if the node should start from it: checkpoints are enabled, and an earlier application
+     * version wrote it. Otherwise 0.
+     */
     public long usableIndex() {
         SnapshotMetadata present = stored;
         return present != null && isOfEarlierVersion && isEnabled()
@@ -113,12 +117,12 @@ public final class Checkpoint {
                 : 0;
     }
 
-    /** Whether the checkpoint of an earlier stop is still needed. */
+    /** Whether a checkpoint was found at the start, and was neither deleted nor set aside since. */
     public boolean isStored() {
         return stored != null;
     }
 
-    /** Deletes a checkpoint that this version does not use, once the applied {@code index} has reached it. */
+    /** Deletes a checkpoint that the node does not start from, once the applied {@code index} has reached it. */
     public void applied(long index) {
         if (usableIndex() == 0) {
             supersededUpTo(index);
@@ -152,7 +156,10 @@ public final class Checkpoint {
         }
     }
 
-    /** Reads the whole checkpoint, so that no corrupt byte reaches the state machine. Empty if it was set aside. */
+    /**
+     * Reads the whole checkpoint, so that no corrupt byte reaches the state machine. If it is unreadable, moves it out
+     * of use and returns empty.
+     */
     public Optional<Snapshot> verify() {
         try (InputStream source = openStored()) {
             SnapshotMetadata metadata = Header.readFrom(source).metadata();

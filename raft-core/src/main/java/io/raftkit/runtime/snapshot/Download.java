@@ -53,7 +53,7 @@ final class Download {
     /** The offset of the last piece that was requested again because a later one had arrived. */
     private long missedAt = -1;
 
-    /** Pieces that have arrived before their turn, by offset; at most {@code snapshotWindowBytes}. */
+    /** Pieces that have arrived out of order, by offset; at most {@code snapshotWindowBytes}. */
     private final NavigableMap<Long, SnapshotChunk> early = new TreeMap<>();
 
     private long earlyBytes;
@@ -104,12 +104,12 @@ final class Download {
         return Objects.requireNonNull(leader, "a download starts with an offer");
     }
 
-    /** The term of that leader. */
+    /** The term of the latest offer. */
     long term() {
         return term;
     }
 
-    /** Records the offer of a leader for this snapshot, or for another one that this one can replace. */
+    /** Records the offer of a leader for this snapshot, or for a newer one if this snapshot is still sufficient. */
     void offeredBy(NodeId from, Message.InstallSnapshot offer) {
         leader = from;
         term = offer.term();
@@ -127,7 +127,9 @@ final class Download {
         return now - lastHeldAt >= ABANDON_TIMEOUTS * electionTimeout;
     }
 
-    /** Drops a source that has stalled, and searches for others if the last search is long ago. */
+    /**
+     * Drops a source that has stalled, and asks the members who holds the snapshot, at most once per election timeout.
+     */
     void resume(long now) {
         if (now - Math.max(lastProgressAt, bookedFor) >= electionTimeout) {
             source = null;
@@ -142,7 +144,9 @@ final class Download {
         peers.send(member, new Message.FetchSnapshot(snapshot().id(), offset, length));
     }
 
-    /** Records that a member holds the snapshot. */
+    /**
+     * Records that a member holds the snapshot. It becomes the source if there is none, or if the source is the leader.
+     */
     void heldBy(NodeId holder, long now) {
         lastHeldAt = now;
         boolean isBetter = source == null || (source.equals(leader) && !holder.equals(leader));

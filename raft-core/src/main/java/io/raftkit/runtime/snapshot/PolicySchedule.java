@@ -8,7 +8,7 @@ import java.util.function.Supplier;
  * depends on its rank among the members; the following ones are taken as soon as they are due.
  */
 final class PolicySchedule implements SnapshotSchedule {
-    /** The fractional parts of its multiples are spread evenly over [0, 1), for any number of members. */
+    /** The fractional parts of this number's multiples are spread evenly over [0, 1), for any number of members. */
     private static final double GOLDEN_RATIO = 0.618_033_988_749_895;
 
     private final SnapshotPolicy policy;

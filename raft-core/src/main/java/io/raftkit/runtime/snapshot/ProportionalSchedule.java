@@ -6,9 +6,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a snapshot when the log has grown by a multiple of the last one (diss. 5.1.2), so that the cost of snapshots
- * for each write does not depend on the size of the state. It takes one earlier if the disk needs the space, or a
- * restart would take long.
+ * Takes a snapshot when the log has grown by a multiple of the last snapshot's size (diss. 5.1.2), so that the cost of
+ * snapshots for each write does not depend on the size of the state. It takes one earlier if the disk needs the space,
+ * or a restart would take long.
  *
  * <p>A snapshot that is due waits for the turn of this node. Turns begin at the multiples of a power of two, and the
  * turn at index i belongs to the member of rank i mod n, where n is odd. So they rotate, and no two members share one,
@@ -30,7 +30,7 @@ final class ProportionalSchedule implements SnapshotSchedule {
     /** Covers the segments that a log store allocates ahead, and the writes since it has reported its free space. */
     private static final long RESERVE_BYTES = 256L << 20;
 
-    /** Waiting for the turn makes the interval at most this much longer. */
+    /** Waiting for this node's {@link Turn} lengthens the interval between snapshots by at most this fraction. */
     private static final double MAX_DELAY = 0.5;
 
     private final SnapshotPolicy floor;
@@ -38,10 +38,10 @@ final class ProportionalSchedule implements SnapshotSchedule {
     private @Nullable Turn turn;
 
     /**
-     * The snapshot that is due starts at {@code index}, or at one of the other limits if entries become larger or
-     * slower meanwhile.
+     * The point at which this node starts a snapshot that is due, staggered among the members: at {@code index}, or
+     * earlier if the log reaches {@code logBytes} or its replay time reaches {@code replayNanos}.
      *
-     * @param after the index at which the backlog began; the turn is void once another snapshot has moved that
+     * @param after the index at which the last snapshot was started or restored; the turn is void once that changes
      */
     private record Turn(long after, long index, double logBytes, double replayNanos) {}
 
@@ -106,7 +106,7 @@ final class ProportionalSchedule implements SnapshotSchedule {
         return Math.max(REPLAY_NANOS, since.snapshotBytes() * READ_NANOS_PER_BYTE);
     }
 
-    /** The first index from the last applied one on at which a turn of this node begins. */
+    /** The first index from the last applied one on at which this node may start a snapshot; see the class comment. */
     private static long nextTurn(Backlog backlog, Place place) {
         if (place.members() == 1) {
             return backlog.index();

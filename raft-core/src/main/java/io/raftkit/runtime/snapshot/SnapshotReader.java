@@ -20,8 +20,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Reads snapshots for the state machine to restore, on the apply loop. A state on disk gets them at the rate for
- * writing snapshots: it writes as much, and the log on the same disk takes part in commits meanwhile.
+ * Reads snapshots for the state machine to restore, on the apply loop. For a state on disk, reading is limited to
+ * {@code snapshotWriteBytesPerSecond}: its restore writes as many bytes, and must not slow down the log on the same
+ * disk.
  */
 @NodeScope
 public final class SnapshotReader {
@@ -63,12 +64,15 @@ public final class SnapshotReader {
         }
     }
 
-    /** The stream fails once the node stops, so that closing the node does not wait until a large state is restored. */
+    /**
+     * Opens a snapshot for a restore. The stream fails once the node stops, so that closing the node does not wait
+     * until a large state is restored.
+     */
     public InputStream open(Snapshot snapshot) throws IOException {
         return read(store.open(snapshot), snapshot.sizeBytes());
     }
 
-    /** Like {@link #open}, for a state from another source. */
+    /** Like {@link #open}, for a state that is not a snapshot in the store. */
     public InputStream read(InputStream state, long sizeBytes) {
         return new Buffered(new LimitedInput(state, sizeBytes));
     }
@@ -125,7 +129,7 @@ public final class SnapshotReader {
             return count;
         }
 
-        /** A link writes next to nothing, so it does not count against the rate. */
+        /** Linking a file writes next to nothing, so it does not count against the rate. */
         boolean link(Path target, FileLinks.Content content) throws IOException {
             throttle.acquire(0);
             boolean isLinked = in instanceof FileLinks.Input links && links.link(target, content);

@@ -70,20 +70,20 @@ public final class SnapshotReceiver {
 
     private long failedAt;
 
-    /** The latest offer while the node waits for the permit, and when it came. */
+    /** The latest snapshot offer that arrived while the node waits for its host's {@link Permit} to download. */
     private Effect.@Nullable FetchSnapshot deferred;
 
     private long deferredAt;
 
-    /** Gets the events of the current download; null if that is for the core. */
+    /** The listener of a download that rebuilds the state; null if the Raft core has asked for the current download. */
     private @Nullable Rebuild rebuild;
 
     /** Until this time, a snapshot that the leader has offered takes precedence over a rebuild. */
     private long leaderFirstUntil = Long.MIN_VALUE;
 
-    /** The events of a download that replaces only the state. Called on the bulk loop. */
+    /** Listens to a download for a rebuild, which replaces the state but not the log. Called on the bulk loop. */
     public interface Rebuild {
-        /** A piece was stored, or the download waits for the permit. */
+        /** A piece was stored, or the download waits for the host's {@link Permit} or for a leader's snapshot. */
         void progressed();
 
         void received(Snapshot snapshot);
@@ -124,7 +124,10 @@ public final class SnapshotReceiver {
         }));
     }
 
-    /** Starts or continues to download a member's snapshot that contains {@code minIndex}, unknown to the core. */
+    /**
+     * Starts or continues to download a member's snapshot that contains entry {@code minIndex}, to rebuild the state.
+     * Reports to {@code listener} instead of the Raft core.
+     */
     public void onOffer(NodeId from, Snapshot snapshot, long minIndex, Rebuild listener) {
         bulk.execute(lifecycle.guard(() -> {
             if (bulk.nanoTime() < leaderFirstUntil) {
@@ -201,7 +204,7 @@ public final class SnapshotReceiver {
         }
     }
 
-    /** Starts the download that has waited, unless the leader has stopped offering it. */
+    /** Starts the download that has waited for the host's {@link Permit}, unless the leader has stopped offering it. */
     private void onPermit() {
         Effect.FetchSnapshot offer = deferred;
         deferred = null;

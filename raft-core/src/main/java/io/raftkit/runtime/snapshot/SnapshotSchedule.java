@@ -13,7 +13,7 @@ public interface SnapshotSchedule {
     /** Snapshots are taken only for a backup, a follower, or another request. */
     SnapshotSchedule ON_REQUEST = of(since -> false);
 
-    /** Follows a policy. */
+    /** A schedule that follows {@code policy}, and staggers the members' first snapshots. */
     static SnapshotSchedule of(SnapshotPolicy policy) {
         return new PolicySchedule(policy);
     }
@@ -35,7 +35,7 @@ public interface SnapshotSchedule {
     /** Called when the node starts the snapshot that {@link #isDue} has asked for. */
     default void followed() {}
 
-    /** The state was replaced by a snapshot's. */
+    /** Called after the state was restored from a snapshot. */
     default void restored() {}
 
     /**

@@ -67,7 +67,7 @@ public final class SnapshotSender {
 
     private static final long NEVER = Long.MIN_VALUE;
 
-    /** The latest offer to each follower, and the bytes it has confirmed since. */
+    /** The snapshot that was last offered to each follower. */
     private final Map<NodeId, Snapshot> offered = new HashMap<>();
 
     private final Map<NodeId, Long> confirmedBytes = new HashMap<>();
@@ -78,7 +78,7 @@ public final class SnapshotSender {
      */
     private final Set<NodeId> unanswered = ConcurrentHashMap.newKeySet();
 
-    /** By requester; the one served last is at the end. */
+    /** The transfers by requesting node; the one served last is at the end. */
     private final Map<NodeId, Transfer> transfers = new LinkedHashMap<>();
 
     /**
@@ -182,7 +182,10 @@ public final class SnapshotSender {
         });
     }
 
-    /** Answers a member that rebuilds its state, and takes a snapshot for it if needed. From any thread. */
+    /**
+     * Offers a snapshot that contains entry {@code minIndex} to a member that rebuilds its state. If there is none,
+     * requests one with {@code take}. From any thread.
+     */
     public void offerState(NodeId to, long minIndex, LongFunction<CompletableFuture<Snapshot>> take) {
         onBulkLoop(() -> {
             try {
@@ -269,7 +272,10 @@ public final class SnapshotSender {
         return neededLog.keepAfter(keptAnywayAfter, bulk.nanoTime());
     }
 
-    /** Whether another node fetches a snapshot of this one, or may still come for it. From any thread. */
+    /**
+     * Whether another node fetches a snapshot from this node, or may still need one that was offered to it. From any
+     * thread.
+     */
     boolean isSnapshotWanted() {
         return hasActiveTransfers() || !neededLog.isEmpty() || !unanswered.isEmpty();
     }
@@ -298,7 +304,10 @@ public final class SnapshotSender {
         return last != NEVER && bulk.nanoTime() - last < ACTIVE_TIMEOUTS * electionTimeout;
     }
 
-    /** Sends a piece of a snapshot to another node, or with a length of 0, answers whether this node has it. */
+    /**
+     * Sends a piece of a snapshot to another node, or with a length of 0, confirms that this node has the snapshot.
+     * Sends nothing if it lacks the snapshot or is outvoted.
+     */
     public void onRequest(NodeId from, Message.FetchSnapshot request) {
         if (condition.now().canSendSnapshot()) {
             recordActivity();

@@ -65,16 +65,17 @@ public final class SnapshotTaker {
     private final TrailingLog trailing;
     private final Permit permit;
 
-    /** Requests without an answer. From any thread. Ordered, so that simulations are deterministic. */
+    /** Snapshot requests that have no answer yet. From any thread. Ordered, so that simulations are deterministic. */
     private final Queue<CompletableFuture<Snapshot>> pending = new ConcurrentLinkedQueue<>();
 
     /**
-     * The pending requests that wait for the permit, or came while a snapshot was being written, which may lack entries
-     * applied before the request.
+     * The pending requests that wait for the host's {@link Permit}, or came while a snapshot was being written, which
+     * may lack entries applied before the request.
      */
     private final List<CompletableFuture<Snapshot>> next = new ArrayList<>();
 
-    // Since the last snapshot: entries applied, their bytes in the log, the time that they took, and when that was.
+    // Since the last snapshot: entries applied, their bytes in the log, and the time that they took. The field since is
+    // when this counting began.
     private long entries;
     private long bytes;
     private long applyNanos;
@@ -85,7 +86,10 @@ public final class SnapshotTaker {
     /** After a snapshot has failed, none is taken to free disk space before this time. */
     private long nextCompaction = Long.MIN_VALUE;
 
-    /** A snapshot that is due waits for the permit, and may then free the log up to this index; -1 if none waits. */
+    /**
+     * The index up to which the log may be compacted by a due snapshot that waits for the host's {@link Permit}; -1 if
+     * none waits.
+     */
     private long deferredKeepAfter = -1;
 
     private boolean isWriting;
@@ -321,7 +325,10 @@ public final class SnapshotTaker {
                 loops.apply().execute(lifecycle.guard(() -> committer.afterCommit(() -> onPermit(metadata)))));
     }
 
-    /** Takes one snapshot for all that have waited for the permit, unless none is needed any more. */
+    /**
+     * Takes one snapshot for all requests and any due snapshot that have waited for the host's {@link Permit}, unless
+     * none is needed any more.
+     */
     private void onPermit(Supplier<SnapshotMetadata> metadata) {
         List<CompletableFuture<Snapshot>> answers = List.copyOf(next);
         next.clear();
@@ -400,7 +407,7 @@ public final class SnapshotTaker {
         }));
     }
 
-    /** The outcome of an attempt: one of the two is null. */
+    /** The outcome of an attempt to take a snapshot: either {@code taken} or {@code failure} is null. */
     private record Result(
             @Nullable Snapshot taken, @Nullable Throwable failure) {}
 
@@ -452,7 +459,10 @@ public final class SnapshotTaker {
         return isWriting || isReserved;
     }
 
-    /** Postpones snapshots until {@link #release}. Returns false if a capture is open. */
+    /**
+     * Postpones snapshots until {@link #release}. Returns false if a snapshot is being written, or the
+     * {@link StateHasher} already has a capture open.
+     */
     boolean reserve() {
         if (hasOpenCapture()) {
             return false;

@@ -135,14 +135,17 @@ final class SnapshotWriter {
             }
         }
 
-        /** Waits for the host's rate limit, and reports progress so that the node keeps its permit. */
+        /**
+         * Waits for the host's rate limit, and reports progress so that the host does not revoke the node's
+         * {@code Permit} to take a snapshot.
+         */
         private void awaitHost(int bytes) {
             long delay = settings.limits().reserveSnapshotBytes(bytes);
             settings.limits().taking().progress(delay);
             throttle.pause(delay);
         }
 
-        /** A link writes next to nothing, so it does not count against the rate. */
+        /** Linking a file writes next to nothing, so it does not count against the rate. */
         boolean link(Path file, FileLinks.Content content) throws IOException {
             throttle.acquire(0);
             settings.limits().taking().progress(0);

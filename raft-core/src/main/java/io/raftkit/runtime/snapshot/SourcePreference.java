@@ -55,7 +55,10 @@ public final class SourcePreference {
         return now - askedSince >= WITHHOLDING_TIMEOUTS * electionTimeout;
     }
 
-    /** Throws an exception if the node is outvoted, or a member of a majority against it can make the backup. */
+    /**
+     * Throws {@link StorageException} if this node's state is proven to differ from the majority's, or if its results
+     * disagree with a majority of which a member is reachable and can make the backup instead.
+     */
     public void requireSuitableForBackup() {
         Divergence divergence = condition.now().divergence();
         if (divergence != null

@@ -73,7 +73,9 @@ public final class StateCommitter {
 
     private Runnable resumeApplying = () -> {};
 
-    /** Tasks that need the state to be committed and not changed since. */
+    /**
+     * Tasks that run as soon as the next commit of the state on disk has begun, before any further entry is applied.
+     */
     private final List<Runnable> afterCommit = new ArrayList<>();
 
     /** Tasks that must not run during a commit. */
@@ -96,7 +98,10 @@ public final class StateCommitter {
     private boolean isSnapshotWritten = true;
     private long snapshotWrittenAt;
 
-    /** The commit that waits for the commit loop, which drops it if the node stops. */
+    /**
+     * The commit that was begun, and waits for the commit loop to finish it. If the node stops first,
+     * {@link #commitAtStop} finishes it.
+     */
     private volatile DurableStateMachine.@Nullable Commit unfinished;
 
     /** Whether the commit loop is finishing a commit. Stays true after a failure that rules out further commits. */
@@ -216,7 +221,10 @@ public final class StateCommitter {
         }
     }
 
-    /** Runs a task when the state is committed and nothing was applied since; at once if it is not on disk. */
+    /**
+     * Commits the state, and runs a task as soon as that commit has begun, before any further entry is applied. Runs
+     * the task at once if the state is not on disk.
+     */
     public void afterCommit(Runnable task) {
         if (machine == null) {
             task.run();
@@ -256,7 +264,9 @@ public final class StateCommitter {
         }
     }
 
-    /** Gives up the log up to an applied entry, except for the part that the receiver of a snapshot needs. */
+    /**
+     * Lets the core compact the log up to an applied entry, except for the part that the receiver of a snapshot needs.
+     */
     void shortenLog(long upTo) {
         if (isDamaged()) {
             return;

@@ -124,7 +124,7 @@ public final class StateHasher {
         }
     }
 
-    /** Called after each batch of entries. */
+    /** Hashes the state if the requested index is reached. Called after each batch of entries. */
     public void applied() {
         if (checksums.lastApplied() >= requested) {
             requested = NO_LIMIT;
@@ -153,7 +153,8 @@ public final class StateHasher {
     /**
      * Captures one state twice, unless {@link #isRepeatable} is known, and then runs {@code next}.
      *
-     * @param pauses whether to apply nothing between the captures; otherwise a further entry leaves the answer open
+     * @param pauses whether to apply nothing between the captures; otherwise, if an entry is applied between them,
+     *     {@link #isRepeatable} stays unknown
      */
     public void checkRepeatable(boolean pauses, Runnable next) {
         if (isRepeatable != null) {
@@ -176,7 +177,10 @@ public final class StateHasher {
         })));
     }
 
-    /** The result is empty if the state cannot be captured now. A comparison must never stop a node. */
+    /**
+     * Hashes the current state, and passes the hash to {@code done}. It is empty if the state cannot be captured now,
+     * hashing fails, or a snapshot is restored meanwhile. A comparison must never stop a node.
+     */
     private void hash(Consumer<Optional<StateHash>> done) {
         if (!condition.now().canSnapshot() || !taker.reserve()) {
             done.accept(Optional.empty());
@@ -200,7 +204,10 @@ public final class StateHasher {
         });
     }
 
-    /** Adds the captures of all state machines to {@code open}, and returns those of the declared states. */
+    /**
+     * Adds the captures of all state machines to {@code open}, and returns an additional, exact capture of each
+     * {@link DescribedState}.
+     */
     private List<Capture> capture(List<Capture> open) {
         SnapshotScope scope = schemas.ownScope();
         application.parts().forEach(part -> open.add(scope.capture(part)));

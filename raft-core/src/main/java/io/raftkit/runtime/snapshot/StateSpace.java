@@ -26,7 +26,7 @@ public final class StateSpace {
     private final NodeSettings settings;
     private final ConditionTracker condition;
 
-    /** The user has set a policy, and so wants snapshots for their own sake. */
+    /** Whether the user has set a snapshot policy, and so wants snapshots for their own sake. */
     private final boolean keepsSnapshots;
 
     /** The last entry of the latest snapshot that the user has asked for. */
@@ -49,9 +49,10 @@ public final class StateSpace {
     }
 
     /**
-     * The log to keep for followers: as many bytes as the state has, if that leaves room for a snapshot of the state.
+     * The bytes of log to keep for lagging followers: as many as the state has, as far as that leaves disk space for a
+     * snapshot of the state, but at least the setting {@code trailingBytes}.
      *
-     * @param keptBytes the log that is kept now
+     * @param keptBytes the bytes of log that are kept now
      */
     long trailingBytes(long stateBytes, long keptBytes) {
         long usable = Math.min(disk.usableBytes().orElse(Long.MAX_VALUE), Long.MAX_VALUE - keptBytes);
@@ -64,7 +65,8 @@ public final class StateSpace {
     }
 
     /**
-     * Deletes unneeded snapshots before an index up to which the state is durable and the log is released. May block.
+     * Deletes unneeded snapshots before an index up to which the state is durable and the log may be compacted. May
+     * block.
      */
     void deleteSnapshotsBefore(long index) {
         if (index > 0 && !keepsSnapshots && !sender.isSnapshotWanted()) {

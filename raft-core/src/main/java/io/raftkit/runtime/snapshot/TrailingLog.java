@@ -13,7 +13,10 @@ import java.util.Deque;
 final class TrailingLog {
     private static final int MARKS = 64;
 
-    /** About how many marks are stored with a commit: fewer than in memory, to keep the stored position small. */
+    /**
+     * About how many {@link Mark}s are stored with a commit of the state on disk: fewer than in memory, to keep the
+     * {@code StatePosition} small.
+     */
     private static final int STORED_MARKS = 16;
 
     /** The minimum number of entries for a representative average size. */
@@ -28,7 +31,10 @@ final class TrailingLog {
     private long firstIndex;
     private long lastIndex;
 
-    /** Whether the log before the first mark was given up, although a limit that has grown since would allow it. */
+    /**
+     * Whether the log before the first {@link Mark} was released for compaction, although a limit that has grown since
+     * would allow it.
+     */
     private boolean isCut;
 
     TrailingLog(long limit) {
@@ -80,7 +86,10 @@ final class TrailingLog {
         return marks.isEmpty() ? 0 : bytes - marks.getFirst().bytes();
     }
 
-    /** The counts, to be stored with a commit: a log store cannot compute them without reading all entries. */
+    /**
+     * Encodes the byte counts, to be stored with a commit of the state on disk: a log store cannot compute them without
+     * reading all entries.
+     */
     Bytes encode() {
         ByteBuffer target = ByteBuffer.allocate(1 + (3 + 2 * marks.size()) * Long.BYTES);
         target.put((byte) (isCut ? 1 : 0)).putLong(limit).putLong(firstIndex).putLong(bytes);
@@ -119,8 +128,8 @@ final class TrailingLog {
     }
 
     /**
-     * How many of the entries before the counted ones are within the limit, if all have the same average size. With too
-     * few for an average, all are.
+     * Estimates how many entries up to {@link #firstIndex}, whose sizes are unknown, fit within the limit, from the
+     * average size of the later entries. With too few later entries for an average, all are assumed to fit.
      */
     private long uncountedEntries() {
         long counted = lastIndex - firstIndex;

@@ -13,7 +13,7 @@ final class TransferLogRetention {
     /** Long enough for a receiver to restart, and to verify the gigabytes that it has received. */
     private static final long MAX_SILENCE_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-    /** Needs the entries after {@code index}. */
+    /** A follower that receives or has installed a snapshot, and needs the entries after {@code index}. */
     private record Receiver(long index, boolean hasInstalled, long progressedAt) {}
 
     private final Map<NodeId, Receiver> receivers = new ConcurrentHashMap<>();
@@ -37,7 +37,10 @@ final class TransferLogRetention {
                 follower, (id, known) -> index > known.index() ? new Receiver(index, true, now) : known);
     }
 
-    /** The index after which to keep the log. Forgets receivers that need no more than is kept anyway. */
+    /**
+     * The index after which to keep the log. Forgets receivers that have stalled, or have installed their snapshot and
+     * need no more than is kept anyway.
+     */
     long keepAfter(long keptAnywayAfter, long now) {
         receivers
                 .values()

@@ -41,12 +41,15 @@ public record LogBinding(Path directory, boolean isOfDefaultLog) implements Mark
         return read(file()).map(text -> text.replace(DEFAULT, ""));
     }
 
-    /** Whether the file names another log than the default one. */
+    /** Whether the binding file exists, and names a log other than the default one in the subdirectory {@code log}. */
     public boolean namesCustomLog() {
         return read(file()).filter(text -> !text.endsWith(DEFAULT)).isPresent();
     }
 
-    /** The file in which the default log names its incarnation; empty if the directory has no such log. */
+    /**
+     * The text of the file in which the default log (subdirectory {@code log}) records its incarnation; empty if the
+     * directory has no such log.
+     */
     public Optional<String> identityOfDefaultLog() {
         Path log = directory.resolve("log");
         return read(log.resolve("identity")).or(() -> read(log.resolve("setting-aside")));
@@ -65,7 +68,7 @@ public record LogBinding(Path directory, boolean isOfDefaultLog) implements Mark
 
     /**
      * Refuses to create the default log in a directory that has had a log. The exception is a member whose default log
-     * was deleted: the others know that it has lost its data.
+     * was deleted: the other members know that it has lost its data.
      *
      * @param hasOthers whether the server names other members, so that it bootstraps no cluster alone
      */

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * entries have higher terms.
  */
 public sealed interface LogMark {
-    /** The kind, a UUID in Base64, and the rest. */
+    /** A mark as a vote: {@code _rk}, a letter for its kind, a UUID in Base64, and the fields of that kind. */
     Pattern FORMAT = Pattern.compile("_rk([icm])([\\w-]{22})(.*)");
 
     int UUID_LENGTH = 22;
@@ -39,7 +39,7 @@ public sealed interface LogMark {
         }
     }
 
-    /** The log is the target of a move that has not ended. */
+    /** The log is the target of an unfinished {@code Stores.moveTo}, which {@code move} identifies. */
     record Copying(UUID move, @Nullable NodeId vote) implements LogMark {
         @Override
         public HardState encode() {
@@ -47,7 +47,7 @@ public sealed interface LogMark {
         }
     }
 
-    /** The log was replaced by the verified copy that {@code move} has made. */
+    /** The log was replaced by a verified copy in another store; {@code move} identifies that {@code Stores.moveTo}. */
     record Moved(UUID move, Incarnation incarnation, long term) implements LogMark {
         @Override
         public HardState encode() {
@@ -93,7 +93,10 @@ public sealed interface LogMark {
         }
     }
 
-    /** The log with the incarnation and the vote of its node, after {@link #requireInUse}. */
+    /**
+     * Calls {@link #requireInUse}, and returns the log with the incarnation and real vote from its {@link Inherited}
+     * mark, if it has one.
+     */
     static RecoveredLog usable(RecoveredLog stored, NodeId self) {
         requireInUse(stored.hardState(), self);
         if (of(stored) instanceof Inherited own) {

@@ -36,7 +36,10 @@ public final class MarkedLog implements LogStore, RiskSource, Verifiable {
     private final LogStore store;
     private final Check check;
 
-    /** The inherited incarnation; null if the node uses the one that its store generated. */
+    /**
+     * The incarnation that is stored with each vote ({@link LogMark.Inherited}); null if the node uses the one that its
+     * store generated.
+     */
     private volatile @Nullable Incarnation inherited;
 
     public MarkedLog(LogStore store, Check check) {

@@ -11,7 +11,10 @@ import io.raftkit.spi.NodeListener;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.Transport;
 
-/** The ports that a node uses. It closes the log, the snapshots, the transport and the event loops. */
+/**
+ * The stores, transport and other services that a node is built from. The node closes the log, the snapshots, the
+ * transport and the event loops.
+ */
 public record NodePorts(
         ApplicationState application,
         LogStore log,

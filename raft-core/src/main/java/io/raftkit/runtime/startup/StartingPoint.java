@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>no state: it replicates and votes, and applies nothing until it has another member's snapshot
  * </ol>
  *
- * @param snapshot the snapshot, or the position of the state; null if the node begins with the first entry
- * @param damage what only another member's snapshot can repair; null if there is nothing
+ * @param snapshot the snapshot, or the last commit of the state on disk as a snapshot without content; null if the node
+ *     begins with the first entry
+ * @param damage describes corruption that only another member's snapshot can repair; null if there is none
  * @param hasState false if the node must wait for that snapshot
  */
 public record StartingPoint(
@@ -61,8 +62,9 @@ public record StartingPoint(
     }
 
     /**
-     * The state on disk, or else the latest snapshot. A crash while a received snapshot was installed can leave a state
-     * from before the beginning of the log, or a log that does not reach the snapshot.
+     * The starting point if nothing is corrupt: the state on disk, or else the latest snapshot. A crash while a
+     * received snapshot was installed can leave a state from before the beginning of the log, or a log that does not
+     * reach the snapshot.
      */
     private static @Nullable Snapshot withoutDamage(
             @Nullable StatePosition position, RecoveredLog log, @Nullable Snapshot latest) {

@@ -32,7 +32,7 @@ public final class StoreAssessment {
         GAP,
         /** A snapshot or the state is corrupt. */
         CORRUPT,
-        /** The starting point has a state that the other members have outvoted. */
+        /** The starting point has a state that is proven to differ from that of a majority of the voters. */
         DIVERGED
     }
 

@@ -40,7 +40,7 @@ public final class StoreCheck {
     }
 
     /**
-     * The last entry that the state contains, which the log needs before it is opened; 0 if there is none.
+     * The last entry that the state contains, which the log store must be told when it is opened; 0 if there is none.
      *
      * @throws StorageException if the state belongs to another node or group
      */

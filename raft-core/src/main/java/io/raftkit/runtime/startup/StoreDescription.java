@@ -50,7 +50,7 @@ public record StoreDescription(Log log, Snapshots snapshots, State state) {
         }
     }
 
-    /** The snapshots. They are described on demand, because most starts need only the latest one. */
+    /** A node's snapshots. They are described on demand, because most starts need only the latest one. */
     public interface Snapshots {
 
         /** The snapshot to assess, whose content may be corrupt; null if there is none. */
@@ -73,7 +73,10 @@ public record StoreDescription(Log log, Snapshots snapshots, State state) {
         /** The intact headers, including those of corrupt files, the newest first. */
         List<SnapshotHeaders.Header> headers() throws IOException;
 
-        /** Whether the owner in the headers must be compared with the log's. Claiming a store already does that. */
+        /**
+         * Whether the group and node in the snapshots' headers must be compared with the log's.
+         * {@code SnapshotStore.claim} already does that.
+         */
         boolean needsOwnerCheck();
 
         /** Whether the node must not start from this snapshot because it is less durable than the log. */
@@ -102,7 +105,7 @@ public record StoreDescription(Log log, Snapshots snapshots, State state) {
             return new State(false, false, null, null, null);
         }
 
-        /** An intact state on disk that has stored this position. */
+        /** An intact state on disk that has stored this encoded {@link StatePosition}. */
         public static State at(Bytes position) {
             return new State(true, false, StatePosition.of(position), null, null);
         }

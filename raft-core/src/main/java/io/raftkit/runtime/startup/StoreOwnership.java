@@ -38,7 +38,7 @@ final class StoreOwnership {
     /** The version of the UUID that {@link ClusterId#of} derives for a new cluster. A recovery draws a random one. */
     private static final int BOOTSTRAPPED = 3;
 
-    /** What the log shows about a snapshot or a state. */
+    /** Whether a snapshot or a state on disk belongs to the log's cluster, as far as the log shows. */
     private enum Origin {
         OWN,
         FOREIGN,
@@ -57,7 +57,9 @@ final class StoreOwnership {
         this.snapshots = stored.snapshots();
     }
 
-    /** Describes a state of another node or group. Needs no other store. */
+    /**
+     * An error message if the state on disk belongs to another node or group; otherwise empty. Needs no other store.
+     */
     static Optional<String> otherOwner(StatePosition state, GroupId group, NodeId self) {
         return Optional.ofNullable(state.owner())
                 .filter(owner -> !owner.group().equals(group) || !owner.node().equals(self))
@@ -171,7 +173,7 @@ final class StoreOwnership {
      * Compares a snapshot, or the position of a state, with the log. An empty log matches everything, because it may
      * replace a lost log.
      *
-     * @param namesLog whether it records the incarnation of the log as its owner
+     * @param namesLog whether {@code part} records the incarnation of the log as its owner
      */
     private Origin originOf(Snapshot part, boolean namesLog) throws IOException {
         Optional<ClusterId> inForce = log.configurations().stream()

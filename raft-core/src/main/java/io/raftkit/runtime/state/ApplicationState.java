@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
  * The application's state machine, and whether its state is on the heap or on disk. Only {@link #of} looks at the type
  * of a state machine; the builder, the runtime and recovery ask this class.
  *
- * <p>The type of a wrapper, such as {@code StateMachines} or that of a {@code Protocol}, decides where the state is. It
- * counts as used if any state machine inside it is.
+ * <p>The type of a wrapper, such as {@code StateMachines} or that of a {@code Protocol}, decides where the state is. A
+ * wrapper counts as used by a node if any state machine inside it is.
  */
 public final class ApplicationState implements RiskSource {
     private final StateMachine machine;
 
-    /** Commits the state; null if that is on the heap. */
+    /** The state machine as a {@link DurableStateMachine}; null if the state is on the heap. */
     private final @Nullable DurableStateMachine durable;
 
     private final MachineStack stack;
@@ -34,7 +34,7 @@ public final class ApplicationState implements RiskSource {
     /** The state machine, and all that it declares to wrap, at any depth. */
     private final List<Object> layers;
 
-    /** The parts of each {@code StateMachines} among the layers. */
+    /** The named state machines of each {@code StateMachines} in {@link #layers}. */
     private final List<NamedMachines> named;
 
     private final RoutingGuard names;
@@ -62,7 +62,7 @@ public final class ApplicationState implements RiskSource {
         return new ApplicationState(machine, machine instanceof DurableStateMachine durable ? durable : null);
     }
 
-    /** The layers of the state machine. */
+    /** The state machine and the objects that it wraps, at any depth. */
     public MachineStack stack() {
         return stack;
     }
@@ -77,7 +77,7 @@ public final class ApplicationState implements RiskSource {
         return stack.verifier();
     }
 
-    /** The named state machines, or else the only one. */
+    /** The state machines that {@code StateMachines} combines by name, or else the only state machine. */
     public List<StateMachine> parts() {
         return named.isEmpty() ? List.of(machine) : named.get(0);
     }
@@ -87,12 +87,12 @@ public final class ApplicationState implements RiskSource {
         return named.isEmpty() ? Map.of("", machine) : named.get(0).byName();
     }
 
-    /** The layers that can list their rows. */
+    /** The objects that implement {@link StateRows}, among the state machine and all that it wraps. */
     public List<StateRows> listingRows() {
         return stack.layers(StateRows.class);
     }
 
-    /** Checks whether the state machine can route requests by a state machine's name. */
+    /** The guard that checks whether a request addressed to a named state machine can be routed. */
     public RoutingGuard names() {
         return names;
     }
@@ -102,12 +102,12 @@ public final class ApplicationState implements RiskSource {
         return durable != null;
     }
 
-    /** Commits the state; empty if that is on the heap. */
+    /** The state machine as a {@link DurableStateMachine}; empty if the state is on the heap. */
     public Optional<DurableStateMachine> durable() {
         return Optional.ofNullable(durable);
     }
 
-    /** The position stored by the last commit; empty if the state is new or on the heap. */
+    /** The encoded {@code StatePosition} stored by the last commit; empty if the state is new or on the heap. */
     public Bytes storedPosition() {
         return durable == null ? Bytes.EMPTY : durable.position();
     }

@@ -35,7 +35,10 @@ public final class ConditionTracker {
     /** The last entry of the state or snapshot from which the node has started. */
     private volatile long startIndex;
 
-    /** Snapshots before this index hold a state that was outvoted, or that an operator has discarded. */
+    /**
+     * Snapshots before this index hold a state that was proven to differ from the majority's, or that an operator has
+     * discarded.
+     */
     private volatile long replacedAt;
 
     /** Whether the snapshot store has kept the last marker; null if no marker was written or found yet. */
@@ -93,7 +96,7 @@ public final class ConditionTracker {
         return startIndex;
     }
 
-    /** Records a suspicion, or what has been learned about it. */
+    /** Records that this replica may differ from other members, or a later verdict on that divergence. */
     public synchronized void differs(Divergence found) {
         Divergence before = condition.getAndUpdate(now -> now.differing(found)).divergence();
         if (settings.outvoting() != Outvoting.NEVER && !found.equals(before)) {
@@ -104,7 +107,7 @@ public final class ConditionTracker {
         }
     }
 
-    /** Ends the divergence, because the states are equal or an operator says so. */
+    /** Clears this replica's divergence, because its state equals the other members' or an operator says so. */
     public synchronized void agrees() throws IOException {
         if (!store.note().isEmpty()) {
             store.saveNote(replacedAt <= 1 && copiedAt == 0 ? Bytes.EMPTY : noteFor(null));
@@ -157,7 +160,10 @@ public final class ConditionTracker {
                 .encode();
     }
 
-    /** Gives up a corrupt state that has caused a failure, if another member can replace it. Otherwise rethrows. */
+    /**
+     * Marks the state as unusable if its corruption has caused {@code failure}, and there is another member to replace
+     * it from. Otherwise throws {@code failure}.
+     */
     public void surviveOrThrow(RuntimeException failure, Configuration configuration) {
         boolean isOfDamage = Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
                 .anyMatch(DamagedStateException.class::isInstance);
@@ -168,8 +174,8 @@ public final class ConditionTracker {
     }
 
     /**
-     * Records the start of a rebuild. If the state is not corrupt, an operator has requested the rebuild, so snapshots
-     * of the old state are considered wrong.
+     * Records the start of a rebuild of the state from another member's snapshot. If the state is not corrupt, an
+     * operator has requested the rebuild, so snapshots of the old state are considered wrong.
      */
     public synchronized void rebuildBegins() {
         change(ReplicaCondition::choosingSource);
@@ -189,7 +195,7 @@ public final class ConditionTracker {
             replacedAt = before.isOutvoted() || isDiscarded ? index : replacedAt;
             isDiscarded = false;
             denied = null;
-            tryToSave(); // if this fails, the next start finds the old note, and compares the states again
+            tryToSave(); // if this fails, the next start finds the old divergence marker, and compares the states again
         }
     }
 
@@ -198,13 +204,16 @@ public final class ConditionTracker {
         return now().canSendSnapshot() && snapshot.index() >= replacedAt;
     }
 
-    /** Records the follower that waits for this node's snapshot; null if another node leads. */
+    /**
+     * Records the follower to which this node refuses its snapshot because of a divergence; null if another node leads.
+     */
     public void deniedTo(@Nullable NodeId follower) {
         denied = follower;
     }
 
     /**
-     * The divergence for an operator: the evidence, its consequences and the next step. Empty unless it is reported.
+     * The divergence for an operator: the evidence, its consequences and the next step. Empty if there is none, or it
+     * is only suspected.
      */
     public Optional<String> report() {
         return Optional.ofNullable(now().divergence())

@@ -13,7 +13,8 @@ import java.util.List;
  */
 public record Divergence(ReplicaDifference difference, Verdict verdict, List<NodeId> majority, String evidence) {
     /**
-     * Marks a mere suspicion. Other members parse this prefix, because {@link ReplicaDifference} has no field for it.
+     * The prefix of the description of a divergence that is only suspected. Other members parse this prefix, because
+     * {@link ReplicaDifference} has no field for it.
      */
     private static final String UNCONFIRMED = "unconfirmed: ";
 
@@ -21,11 +22,17 @@ public record Divergence(ReplicaDifference difference, Verdict verdict, List<Nod
     public enum Verdict {
         /** The states are being compared. Nothing is reported yet. */
         SUSPECTED,
-        /** The states prove nothing. The node reports the difference, and stays ready. */
+        /** Comparing the states was inconclusive. The node reports the difference, and stays ready. */
         UNDECIDED,
-        /** The node is not ready, and gives no snapshot or backup. */
+        /**
+         * The node's state differs from that of a majority of the voters. The node is not ready, and supplies no
+         * snapshot or backup.
+         */
         OUTVOTED,
-        /** The node is outvoted by the exact comparison of declared states, and also refuses linearizable reads. */
+        /**
+         * Like {@link #OUTVOTED}, but proven by the exact comparison of declared states ({@code DescribedState}). The
+         * node also refuses linearizable reads.
+         */
         WRONG
     }
 
@@ -38,7 +45,9 @@ public record Divergence(ReplicaDifference difference, Verdict verdict, List<Nod
         return verdict != Verdict.SUSPECTED;
     }
 
-    /** Whether the member that has sent this difference reports it. */
+    /**
+     * Whether the member that has sent this difference shows it in its health and risks, rather than only suspects it.
+     */
     public static boolean isReported(ReplicaDifference sent) {
         return !sent.description().startsWith(UNCONFIRMED);
     }

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * @param copiedAt the last entry of the latest snapshot from another member; 0 if none is known
  */
 public record DivergenceMarker(Divergence divergence, long replacedAt, long copiedAt) {
-    /** The note of a store whose snapshots were moved to another one. */
+    /** The value of {@code SnapshotStore.note()} in a store whose snapshots were moved to another store. */
     public static final Bytes MOVED = Bytes.utf8("moved to another store\n");
 
     private static final Pattern NOTE =
@@ -31,7 +31,10 @@ public record DivergenceMarker(Divergence divergence, long replacedAt, long copi
                     + "(?<description>.*?)(?:\\. (?<evidence>.*?))?"
                     + "(?: \\[(?<verdict>\\w+), copied at (?<copied>\\d+)])?\n");
 
-    /** The marker that outvotes the state or snapshot up to {@code index}. A corrupt note counts as one. */
+    /**
+     * Decodes {@code note}, and returns the marker if it says that the state or snapshot up to {@code index} differs
+     * from the majority's. A corrupt note counts as such a marker.
+     */
     public static Optional<DivergenceMarker> of(NodeId node, Bytes note, long index) {
         return in(node, note).filter(marker -> marker.divergence.isOutvoted() && marker.appliesTo(index));
     }

@@ -62,17 +62,23 @@ public record ReplicaCondition(
         return !isOutvoted();
     }
 
-    /** False if the declared state is proven wrong, so that clients ask another member. */
+    /**
+     * False if an exact comparison has proven the state wrong ({@link Divergence.Verdict#WRONG}), so that clients ask
+     * another member.
+     */
     public boolean canReadLinearizably() {
         return divergence == null || divergence.verdict() != Divergence.Verdict.WRONG;
     }
 
-    /** False if another voter should take over. */
+    /** False if another voter should lead: this replica is corrupt, being rebuilt, or at odds with a majority. */
     public boolean shouldLead() {
         return canReplaceVoter() && majority().isEmpty();
     }
 
-    /** Whether a spare may take the place of a dead voter. Results in the minority alone do not prevent that. */
+    /**
+     * Whether this replica, as a spare (a learner in reserve), may replace a dead voter. Results that differ from the
+     * majority's prevent that only once its state is proven to differ.
+     */
     public boolean canReplaceVoter() {
         return damage == null && activity == Activity.APPLYING && !isOutvoted();
     }

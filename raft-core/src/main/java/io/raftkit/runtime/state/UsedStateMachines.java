@@ -65,7 +65,7 @@ public final class UsedStateMachines {
         CLAIMED.remove(new Identity(machine));
     }
 
-    /** Whether a running node has this state machine, also as a part of its own. */
+    /** Whether a running node uses this state machine, directly or wrapped in another one. */
     public static boolean isClaimed(Object machine) {
         return CLAIMED.contains(new Identity(machine));
     }

@@ -48,7 +48,7 @@ public final class LeaderTimers {
     /** One lane per state machine. Lanes take turns, so that a stuck or busy lane delays no other. */
     private final List<TimerLane> lanes = new ArrayList<>();
 
-    /** The times of the scheduled checks, which a loop cannot cancel. */
+    /** The times of the scheduled checks for due timers. An event loop cannot cancel a scheduled task. */
     private final NavigableSet<Long> checks = new TreeSet<>();
 
     /** The term in which this node leads; 0 if it does not. */
@@ -88,7 +88,10 @@ public final class LeaderTimers {
         }
     }
 
-    /** See {@code SkippingLoops}. From any thread. */
+    /**
+     * Lets entry timestamps run {@code millis} ahead of the wall clock, and checks for due timers; see
+     * {@code SkippingLoops}. From any thread.
+     */
     public CompletableFuture<?> skipTo(long millis) {
         return CompletableFuture.runAsync(
                 () -> {
@@ -102,7 +105,10 @@ public final class LeaderTimers {
                 loops.raft()::execute);
     }
 
-    /** The state has changed, and its last entry is of this term. */
+    /**
+     * Called after entries up to one of this term were applied. If this node leads that term, announces once that it is
+     * ready, and schedules a check of the timers.
+     */
     public void applied(long term) {
         if (term != leadingTerm) {
             return;
@@ -128,7 +134,10 @@ public final class LeaderTimers {
         return false;
     }
 
-    /** Does nothing if an earlier check is pending, because each check schedules the next one. */
+    /**
+     * Schedules a check for due timers. Does nothing if one is pending at or before this time, because each check
+     * schedules the next one.
+     */
     private void checkAt(long at) {
         if (checks.floor(at) == null) {
             schedule(at);

@@ -54,7 +54,7 @@ final class TimerLane {
         }
     }
 
-    /** The next timer; null if there is none, or it cannot be proposed. */
+    /** The next timer, due or not; null if there is none, during a backoff, or if {@code nextTimer()} throws. */
     @Nullable
     TimedCommand<Bytes> next(long timeOfLog, long now) {
         if (now < retryAt) {
@@ -122,7 +122,7 @@ final class TimerLane {
         }
     }
 
-    /** Forgets all attempts. */
+    /** Forgets the last applied timer, and ends the backoff and its risk. */
     void reset() {
         lastApplied = null;
         endBackoff();

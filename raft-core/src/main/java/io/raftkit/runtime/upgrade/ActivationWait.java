@@ -74,7 +74,10 @@ final class ActivationWait {
         }
     }
 
-    /** Called with the applied configuration during the replay, and whenever it or the declarations change. */
+    /**
+     * Called with the applied configuration during the replay, and whenever it or the members' declared versions
+     * change.
+     */
     void update(Configuration applied) {
         enter(next(applied));
         if (rollout.hasCaughtUp() && !hasDeadline && (phase == Phase.STARTED || phase == Phase.DECLARED_BY_ALL)) {
@@ -104,8 +107,8 @@ final class ActivationWait {
     }
 
     /**
-     * Whether all members might run the new version. If the leader's term is unchanged, not all members have restarted,
-     * so their declarations can be trusted.
+     * Whether all members might run the new version. If the leader's term is unchanged since this node started, not all
+     * members have restarted, so the versions that they have declared in the log can be trusted.
      */
     private boolean mayAllRunNewCode(Configuration applied) {
         return availability.termOfLeader() != termAtStart

@@ -32,7 +32,7 @@ public final class SchemaCheck {
     private final LocalSchemas schemas;
     private final Rollout rollout;
 
-    /** Whether a command or a declaration follows the snapshot. */
+    /** Whether the log has a command or a version declaration after the snapshot. */
     private boolean isUsed;
 
     @Inject
@@ -55,7 +55,7 @@ public final class SchemaCheck {
         Declarations last = snapshot == null
                 ? follow(first, latest, LogId.ZERO)
                 : follow(first, snapshot.metadata().configuration(), snapshot.lastIncluded());
-        // A backup contains the declarations of its former cluster's members, which no longer apply.
+        // A backup contains the version declarations of its former cluster's members, which no longer apply.
         boolean areFormer = snapshot != null && isBackup(snapshot) && !isUsed;
         rollout.requireCompatibleWith(areFormer ? new Declarations(last.inForce(), Map.of(), Set.of()) : last);
         schemas.requireRestorable(first.inForce());
@@ -80,8 +80,8 @@ public final class SchemaCheck {
     }
 
     /**
-     * The declarations at the end of the log. Uncommitted entries count, because schemas become active only after all
-     * members have declared them.
+     * The members' declared versions and schemas at the end of the log. Uncommitted entries count, because schemas
+     * become active only after all members have declared them.
      */
     private Declarations follow(Declarations first, Configuration ofFirst, LogId after) {
         Declarations declarations = first;

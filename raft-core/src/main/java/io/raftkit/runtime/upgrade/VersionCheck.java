@@ -12,7 +12,10 @@ import jakarta.inject.Inject;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Stops a node whose application or RaftKit is older than the others': it would apply commands in another way. */
+/**
+ * Stops a node whose application or RaftKit is older than the cluster's active version: it would apply commands in
+ * another way.
+ */
 @NodeScope
 public final class VersionCheck {
     private static final Logger LOG = LoggerFactory.getLogger(VersionCheck.class);
@@ -35,7 +38,10 @@ public final class VersionCheck {
         return featuresInUse;
     }
 
-    /** Fails the node if the configuration's active version is later than this node's. */
+    /**
+     * Fails the node if the configuration's application version is later than this node's, or its feature level is
+     * unknown to this release.
+     */
     public void check(Configuration configuration) {
         ofHost.record(settings, configuration);
         int features = configuration.levels().features();

@@ -64,13 +64,13 @@ public final class VersionDeclarer {
     private final Lifecycle lifecycle;
     private final EventLoop apply;
 
-    /** The end of the log at the start: {@link Rollout} knows the declarations up to there. */
+    /** The end of the log at the start: {@link Rollout} knows the version declarations up to there. */
     private final long recoveredIndex;
 
     private long seenChanges = -1;
     private boolean isBusy;
 
-    /** Whether the last declaration may be in the log, although this node has not applied it. */
+    /** Whether this node's last version declaration may be in the log, although this node has not applied it. */
     private boolean isOutcomeUnknown;
 
     @Inject
@@ -145,7 +145,7 @@ public final class VersionDeclarer {
         }
         boolean holds = settings.holdsVersion() && rollout.isAheadOf(configuration);
         boolean isHeld = declared.holders().contains(settings.self());
-        // A backup contains the declarations of its former cluster's members. Declaring again removes them.
+        // A backup contains the version declarations of its former cluster's members. Declaring again removes them.
         boolean isDeclared = own.equals(declared.members().get(settings.self()))
                 && (holds || !isHeld)
                 && declared.members().keySet().stream().allMatch(configuration::concerns);
@@ -197,7 +197,10 @@ public final class VersionDeclarer {
         }
     }
 
-    /** Saves the state after an activation, so that the next version need not replay commands of older versions. */
+    /**
+     * Commits or snapshots the state after a new version or new schemas became active, so that the next version need
+     * not replay commands of older versions.
+     */
     private void saveStateIfDue() {
         // An untyped state machine may have an empty capture, unless it was restored from a snapshot.
         boolean canCapture = schemas.areKnown() || state.restoredIndex() > 0;
@@ -224,7 +227,10 @@ public final class VersionDeclarer {
         step(applier::takeSnapshot, done, settings.config().electionTimeout().multipliedBy(SNAPSHOT_RETRY_TIMEOUTS));
     }
 
-    /** Runs one step at a time. The causes of failures, such as a missing leader, show in health and risks. */
+    /**
+     * Runs one asynchronous request at a time, then {@code done} if it has succeeded, and then {@link #advance}. The
+     * causes of failures, such as a missing leader, show in health and risks.
+     */
     private void step(Supplier<CompletableFuture<?>> request, Runnable done, Duration pauseAfterFailure) {
         isBusy = true;
         var unused = CompletableFuture.completedFuture(this)

@@ -14,8 +14,9 @@ import java.util.List;
  */
 public record Declaration(int version, List<MachineSchemas> parts) {
     /**
-     * The schemas of a state machine. The first one also matches an unnamed one, because a single state machine gets a
-     * name when others are added.
+     * The schemas of the state machine with this name. If it is the application's first ({@code isFirst}), it also
+     * matches the first of {@link #parts} if either is unnamed, because a single state machine gets a name when others
+     * are added.
      */
     MachineSchemas part(String name, boolean isFirst) {
         if (isFirst

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * The version and schemas that each member has declared in the log. Part of the replicated state, and immutable.
  *
  * @param inForce the active declaration; null until one is recorded
- * @param holders the members whose declaration waits for an operator
+ * @param holders the members whose declaration waits for an operator's confirmation ({@code holdVersion})
  */
 public record Declarations(@Nullable Declaration inForce, Map<NodeId, Declaration> members, Set<NodeId> holders) {
     public static final Declarations NONE = new Declarations(null, Map.of(), Set.of());
@@ -51,7 +51,10 @@ public record Declarations(@Nullable Declaration inForce, Map<NodeId, Declaratio
         return new SessionRequest.Declare(Bytes.wrap(content.toByteArray()));
     }
 
-    /** The request that ends all holds, unless there is an {@link #objectionTo} it. */
+    /**
+     * The request that confirms a version for all members that wait because of {@code holdVersion}. It has no effect if
+     * {@link #objectionTo} finds an objection.
+     */
     public static SessionRequest confirming(int version) {
         return new SessionRequest.Declare(Bytes.wrap(ByteBuffer.allocate(1 + Integer.BYTES)
                 .put(CONFIRM)

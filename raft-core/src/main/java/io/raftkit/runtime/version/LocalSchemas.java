@@ -70,8 +70,8 @@ public final class LocalSchemas {
         List<MachineSchemas> parts = new ArrayList<>();
         application.partsByName().forEach((name, part) -> {
             List<SchemaProvider> found = application.stack().schemasIn(part);
-            // Several providers inside a user's wrapper are ignored: a later version could not match them without
-            // names.
+            // Several schema providers inside a user's wrapper are ignored: a later version could not match them
+            // without names.
             Optional<SchemaProvider> only = found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();
             only.ifPresent(types -> layers.add(new Layer(name, parts.isEmpty(), types)));
             parts.add(new MachineSchemas(
@@ -95,9 +95,13 @@ public final class LocalSchemas {
         return !layers.isEmpty();
     }
 
-    /** The check for entries at which these levels and schemas are active; null if they need none. */
+    /**
+     * The {@link AdditionCheck} for entries at which {@code levels} and the schemas of {@code inForce} are active; null
+     * if those entries need no check.
+     */
     public @Nullable AdditionCheck additionCheck(Levels levels, @Nullable Declaration inForce) {
-        // A version can become active before its schemas are recorded, and its code may use the additions by then.
+        // A version can become active before its schemas are recorded, and its code may use newly added fields and
+        // values by then.
         if (inForce == null || inForce.version() < levels.application()) {
             return null;
         }
@@ -125,7 +129,7 @@ public final class LocalSchemas {
                         + " If another member needs a snapshot first, roll this node back meanwhile";
     }
 
-    /** The differences of one kind between the declared states and recorded ones. */
+    /** The differences of one kind between this application's state schemas and those in {@code recorded}. */
     public List<String> changesOfState(Declaration recorded, Change.Kind kind) {
         return changes(recorded, SchemaProvider::stateType, MachineSchemas::state)
                 .filter(change -> change.kind() == kind)
@@ -134,7 +138,7 @@ public final class LocalSchemas {
                 .toList();
     }
 
-    /** The declared states, in the order of their state machines. */
+    /** The states that state machines declare as one immutable value, in the order of their state machines. */
     public List<DescribedState> declaredStates() {
         return layers.stream()
                 .flatMap(layer -> layer.types().stateType().stream())
@@ -236,12 +240,15 @@ public final class LocalSchemas {
                 .max(Comparator.comparing(Change::kind));
     }
 
-    /** The scope of a capture that only this node's version needs to read. */
+    /** The {@link SnapshotScope} of a capture that only this node's version needs to read. */
     public SnapshotScope ownScope() {
         return scope(new Levels(Levels.NEWEST, declaration.version()), declaration);
     }
 
-    /** The scope of a snapshot at whose last entry these levels and schemas are active. */
+    /**
+     * The {@link SnapshotScope} of a snapshot at whose last entry {@code levels} and the schemas of {@code inForce} are
+     * active.
+     */
     public SnapshotScope scope(Levels levels, @Nullable Declaration inForce) {
         Map<Described, Bytes> recorded = new HashMap<>();
         for (Layer layer : layers) {

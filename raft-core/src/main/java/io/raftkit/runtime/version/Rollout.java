@@ -37,7 +37,7 @@ public final class Rollout {
      */
     private static final int TIMEOUTS_FOR_FIRST_SHAPES = 3;
 
-    /** The declarations, and those of them whose schemas are not this node's. */
+    /** The members' declared versions and schemas, and those declarations whose schemas differ from this node's. */
     private record View(Declarations all, List<Declaration> others) {}
 
     private final NodeSettings settings;
@@ -85,8 +85,9 @@ public final class Rollout {
     }
 
     /**
-     * Throws an exception if this application would misread the data of the active version. Its commands do not count
-     * if no member runs that version, as after a restore: a backup contains none, and none is accepted from now on.
+     * Throws an exception if this application would misread the data of the active version. That version's command
+     * schemas are ignored if no member runs it, as after a restore: a backup contains no commands, and no command is
+     * accepted until this node's version is active.
      */
     public void requireCompatibleWith(Declarations declared) {
         Declaration active = declared.inForce();
@@ -111,14 +112,17 @@ public final class Rollout {
         return isNewMember && !hasCaughtUp();
     }
 
-    /** Records a configuration in the log of a node that {@link #isJoining}. */
+    /**
+     * Called for a configuration in the log of a node that {@link #isJoining}. If it lacks this node, the node is no
+     * initial member.
+     */
     public void replays(Configuration configuration) {
         if (!configuration.isOf(settings.self(), incarnation)) {
             hasJoinedLater = true;
         }
     }
 
-    /** The latest declarations that this node knows; during its replay, those at the end of its log. */
+    /** The latest version declarations that this node knows; during its replay, those at the end of its log. */
     public Declarations declarations() {
         return view.all();
     }
@@ -132,7 +136,7 @@ public final class Rollout {
                         .toList());
     }
 
-    /** This node has applied all that was committed at some time since its start. */
+    /** Records that this node has applied all that was committed at some time since its start. */
     public void caughtUp() {
         caughtUpAt = clock.nanoTime();
     }
@@ -147,9 +151,9 @@ public final class Rollout {
     }
 
     /**
-     * The highest version that the core may report: none if this node's declared state is proven wrong, or its version
-     * is held. An initial member reports a version without a {@link #release}, but its cluster may begin with a lower
-     * one. On the Raft loop.
+     * The highest application version that the core may report: 0 if this node's state is proven wrong, or its version
+     * awaits confirmation ({@code holdVersion}). An initial member reports a version without a {@link #release}, but
+     * its cluster may begin with a lower one. On the Raft loop.
      */
     public int versionLimit(Configuration configuration) {
         if (!condition.now().canReadLinearizably()) {
@@ -177,14 +181,20 @@ public final class Rollout {
                 || (inForce != null && !inForce.parts().equals(own.parts()));
     }
 
-    /** Whether all members have declared this node's version and schemas, and none holds them. */
+    /**
+     * Whether all members have declared this node's version and schemas, and none awaits confirmation
+     * ({@code holdVersion}).
+     */
     public boolean isDeclaredByAll(Configuration configuration) {
         Declarations all = view.all();
         return all.holders().isEmpty()
                 && all.lacking(own::equals, configuration).isEmpty();
     }
 
-    /** Whether this node has a new version, and has yet to show that it can apply the log. It is not ready then. */
+    /**
+     * Whether this node is not ready because of its version: it has a new one and has yet to show that it can apply the
+     * log, or it does not know the active schemas yet.
+     */
     public boolean isProving(Configuration configuration) {
         boolean waitsForOthers = (isReleased && configuration.members().size() > 1 && !isDeclaredByAll(configuration))
                 || view.all().holders().contains(settings.self());
@@ -228,8 +238,8 @@ public final class Rollout {
     }
 
     /**
-     * Whether an activation may be imminent, so that a command that needs it should get a retryable error. Sessions
-     * retry anyway, so they also wait for members that have started at the same time.
+     * Whether this node's version may be about to become active, so that a command that needs it should get a retryable
+     * error. Sessions retry anyway, so they also wait for members that have started at the same time.
      */
     public boolean isUndecided(NodeStatus status, boolean isOfSession) {
         return status.leader() == null
@@ -292,8 +302,8 @@ public final class Rollout {
     }
 
     /**
-     * Whether the reader may lose this data. A later version may drop fields that it has removed, but the active
-     * version must not ignore a field that this version reads.
+     * Whether members with the schemas of {@code reader} may lose this part of the command. A later version may drop
+     * fields that it has removed, but the active version must not ignore a field that this version reads.
      */
     private boolean isHarmless(Change loss, Bytes command, Declaration reader, Declarations all) {
         return switch (loss.kind()) {
@@ -316,7 +326,7 @@ public final class Rollout {
                 + " 0 or false counts as used, unless it has @Since";
     }
 
-    /** Whether only {@code holdVersion} keeps this node from releasing its version. */
+    /** Whether only {@code holdVersion} keeps this node from reporting its version to the leader. */
     public boolean awaitsConfirmation(Configuration configuration) {
         boolean isHeld = configuration.levels().features() >= Levels.SHAPES
                 ? view.all().holders().contains(settings.self())
