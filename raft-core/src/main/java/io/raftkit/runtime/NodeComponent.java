@@ -40,7 +40,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wires the parts of a recovered node. Creating them has no effects: {@link NodeRuntime} recovers and starts the node.
+ * The Dagger component with the parts of a node that has read its stores. Creating the parts has no side effects:
+ * {@link NodeRuntime} recovers and starts the node.
  */
 @NodeScope
 @Component(dependencies = {NodePorts.class, PreStartServices.class})

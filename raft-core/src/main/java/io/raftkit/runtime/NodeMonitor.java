@@ -22,7 +22,10 @@ import java.util.OptionalInt;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Provides a node's status, health, gauges and measurements. From any thread, also before the node starts. */
+/**
+ * Provides a node's status, health, gauges and measurements. From any thread. Methods that need a started node throw
+ * {@link IllegalStateException} before the start.
+ */
 public final class NodeMonitor {
     private final NodeSettings settings;
     private final Lifecycle lifecycle;
@@ -129,7 +132,7 @@ public final class NodeMonitor {
         measurements.observe(observer);
         NodeComponent started = node.get();
         if (started != null) {
-            // On the raft loop, so that no change is missed or comes in the wrong order.
+            // On the raft loop, so that the observer sees all changes of role and configuration, in order.
             started.loops().raft().execute(() -> measurements.reportPresent(started.status()));
         }
     }

@@ -104,12 +104,12 @@ public final class NodeRuntime implements AutoCloseable {
         return requests;
     }
 
-    /** Takes the requests of sessions. */
+    /** The link by which client sessions in this process send their requests to this node. */
     public SessionLink sessions() {
         return sessions;
     }
 
-    /** The incarnation of the log; unknown until the node has started. */
+    /** The identity of the log's storage; {@link Incarnation#UNKNOWN} until the node has started. */
     public Incarnation incarnation() {
         return incarnation;
     }
@@ -126,7 +126,10 @@ public final class NodeRuntime implements AutoCloseable {
                 : CompletableFuture.completedFuture(0L);
     }
 
-    /** Compacts the log up to an applied entry, if that is cheap. Runs {@code begun} when the work starts. */
+    /**
+     * Compacts the log up to an applied entry, if that is cheap. Runs {@code begun} on the apply loop just before the
+     * attempt.
+     */
     public void shortenLog(long upTo, Runnable begun) {
         NodeComponent started = Objects.requireNonNull(node);
         started.loops().apply().execute(early.lifecycle().guard(() -> {
@@ -135,7 +138,7 @@ public final class NodeRuntime implements AutoCloseable {
         }));
     }
 
-    /** Whether the caller is the state machine, a callback or the listener of this node. */
+    /** Whether the caller runs on this node's apply, raft or bulk loop, or on the loop that calls its listener. */
     public boolean isOwnThread() {
         return sessions.isOwnThread() || early.reporter().loop().isCurrentThread();
     }
@@ -218,8 +221,8 @@ public final class NodeRuntime implements AutoCloseable {
     }
 
     /**
-     * Loads or computes the digest of the initial state. None is computed for a compacted log, because no other member
-     * can then replay this node's log from entry 1.
+     * Loads or computes the digest of the initial state. None is computed without {@code compareReplicas}, nor for a
+     * compacted log, because no other member can then replay this node's log from entry 1.
      */
     private void noteFirstState(
             NodeComponent wired, @Nullable StatePosition position, RecoveredLog log, @Nullable Snapshot beginning) {
@@ -376,7 +379,8 @@ public final class NodeRuntime implements AutoCloseable {
     }
 
     /**
-     * Starts the {@code checkpointTimeout}. A host calls this for all groups at once, so their timeouts do not add up.
+     * Starts the {@code checkpointTimeout}, the time for saving the state. A host does this for all groups at once, so
+     * their timeouts do not add up.
      */
     private void beginStop() {
         NodeComponent started = node;
@@ -403,7 +407,10 @@ public final class NodeRuntime implements AutoCloseable {
         return !answered.isDone() && loop.nanoTime() - begun >= MAX_DISK_WAIT.toNanos();
     }
 
-    /** Runs steps that use the disk, and leaves them to the background if they take longer than {@code most}. */
+    /**
+     * Runs steps that use the disk. If they take longer than {@code most}, throws and lets them go on in the
+     * background.
+     */
     private void withoutHanging(Duration most, Runnable steps) {
         AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
         Runnable task = () -> {
@@ -447,7 +454,10 @@ public final class NodeRuntime implements AutoCloseable {
         }
     }
 
-    /** Hands leadership over, and waits at most one election timeout for that (diss. 3.10). */
+    /**
+     * Transfers leadership unless {@link #beginHandover} was called, and waits at most one election timeout for that
+     * (Raft dissertation, 3.10).
+     */
     private void handOverLeadership(NodeComponent started) {
         if (started.status().isLeader() && !hasBegunHandover) {
             ports.loops()

@@ -84,12 +84,12 @@ final class RaftLoop implements Effect.Visitor {
     private final GroupWatch watch;
     private final EventLoop raft;
 
-    /** The time of the next timer; later deadlines are only set once it has fired. */
+    /** The time of the next timer; a timer for a later deadline is set only after this one has fired. */
     private long nextTimer = Long.MAX_VALUE;
 
     /**
-     * The time of the next timer while the group is quiet. Tracked separately, because otherwise each brief wake-up
-     * would leave another long timer pending.
+     * The time of the next timer while the group is quiet (idle, and relying on host heartbeats). Tracked separately,
+     * because otherwise each brief wake-up would leave another long timer pending.
      */
     private long nextQuietTimer = Long.MAX_VALUE;
 
@@ -325,7 +325,7 @@ final class RaftLoop implements Effect.Visitor {
         });
     }
 
-    /** Lets a leader hand over its leadership, and stops the node. */
+    /** Tells the core that a log write has failed, so that a leader can transfer leadership. Then fails the node. */
     private void writeFailed(Throwable failure) {
         raft.execute(lifecycle.guard(() -> {
             step(new Input.WriteFailed());
@@ -340,7 +340,7 @@ final class RaftLoop implements Effect.Visitor {
 
     @Override
     public void commit(Effect.Commit effect) {
-        applier.logIsDurableTo(core.durableIndex()); // the index falls if entries were replaced
+        applier.logIsDurableTo(core.durableIndex()); // the durable index falls if entries were replaced
         applier.commitTo(effect.index());
     }
 

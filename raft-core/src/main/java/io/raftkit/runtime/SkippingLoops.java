@@ -13,7 +13,8 @@ public interface SkippingLoops extends EventLoops {
     /**
      * Called when the node starts.
      *
-     * @param skipTo takes the sum of all skipped milliseconds; its result completes when new commands have that time
+     * @param skipTo takes the sum of all skipped milliseconds; its future completes when the timestamps of new commands
+     *     include that sum
      */
     void connect(LongFunction<CompletableFuture<?>> skipTo);
 
@@ -27,7 +28,7 @@ public interface SkippingLoops extends EventLoops {
         return 1;
     }
 
-    /** The {@link #thresholdDivisor} of any loops, which is 1 outside a simulation. */
+    /** The {@link #thresholdDivisor} of {@code loops}; 1 if they are not {@code SkippingLoops}. */
     static int thresholdDivisorOf(EventLoops loops) {
         return loops instanceof SkippingLoops skipping ? skipping.thresholdDivisor() : 1;
     }

@@ -16,7 +16,7 @@ public final class ThreadEventLoops implements EventLoops {
     private static final Logger LOG = LoggerFactory.getLogger(ThreadEventLoops.class);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(60);
 
-    /** The last opened first. */
+    /** The loops, from the most recently opened to the oldest. */
     private final Deque<ThreadLoop> loops = new ConcurrentLinkedDeque<>();
 
     @Override

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 final class ThreadLoop implements EventLoop, Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(ThreadLoop.class);
 
-    /** The number of tasks after which due timers run. */
+    /** The most tasks that run in a row before the timers that are due get to run. */
     private static final int TASKS_BETWEEN_TIMERS = 256;
 
     /** A task with its time. Those for the same time run in the order in which they were scheduled. */
@@ -187,7 +187,7 @@ final class ThreadLoop implements EventLoop, Runnable {
         return System.currentTimeMillis();
     }
 
-    /** Ignores further tasks. Those added before still run; timers do not. */
+    /** Closes the loop, which then ignores new tasks. Tasks added before still run; timers do not. */
     void close() {
         isClosed = true;
         wake();

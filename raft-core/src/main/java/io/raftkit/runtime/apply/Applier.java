@@ -66,7 +66,10 @@ public final class Applier {
     private final BatchTime time = new BatchTime();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
 
-    /** When the next batch was scheduled, if the node is observed. Written while {@link #isScheduled} is being set. */
+    /**
+     * When the next batch was scheduled, or 0 if the node has no observer. Written by the thread that has just set
+     * {@link #isScheduled}.
+     */
     private long scheduledAt;
 
     private volatile long commitIndex;
@@ -87,7 +90,7 @@ public final class Applier {
     /** The entries after the last applied one, if their batch has ended early. */
     private List<LogEntry> restOfBatch = List.of();
 
-    /** Whether {@code markUsed} has been called for the state machine. */
+    /** Whether this applier has called {@link ApplicationState#markUsed}, as it does before its first command. */
     private boolean isMachineUsed;
 
     @Inject
@@ -136,12 +139,12 @@ public final class Applier {
         hasher.connect(this::schedule);
     }
 
-    /** Sets the task that follows each batch and each snapshot that is restored. */
+    /** Sets the task that runs after a batch of entries is applied, and after a snapshot is restored. */
     public void afterApplying(Runnable task) {
         afterApplying = task;
     }
 
-    /** From any thread. */
+    /** The index of the last applied entry. From any thread. */
     public long lastApplied() {
         return lastApplied;
     }
@@ -151,12 +154,12 @@ public final class Applier {
         onFetch = task;
     }
 
-    /** The node's own log is durable up to {@code index}. */
+    /** Records that this node's log is durable up to {@code index}. */
     public void logIsDurableTo(long index) {
         committer.logIsDurableTo(index);
     }
 
-    /** Applies the entries up to {@code index}, which are committed. */
+    /** Schedules the applying of the entries up to {@code index}, which are committed. */
     public void commitTo(long index) {
         commitIndex = index;
         schedule();
@@ -233,7 +236,10 @@ public final class Applier {
         }
     }
 
-    /** Restores the checkpoint once the commit index reaches it: the state must never be ahead of the commit index. */
+    /**
+     * Restores the {@link Checkpoint}, the state saved at a clean stop, once the commit index reaches it: the state
+     * must never be ahead of the commit index.
+     */
     private void tryCheckpoint() {
         if (commitIndex >= checkpoint.usableIndex()) {
             hasTriedCheckpoint = true;
@@ -254,7 +260,7 @@ public final class Applier {
         return lastCommand;
     }
 
-    /** Applies entries from the beginning of a batch, and returns their number. */
+    /** Applies entries of a batch until its time is up or applying must pause, and returns their number. */
     private int applyWithinTime(List<LogEntry> batch, long begun) {
         int count = 0;
         do {
@@ -273,7 +279,10 @@ public final class Applier {
         return count;
     }
 
-    /** The number of these entries that may be applied now. */
+    /**
+     * How many of these entries may be applied now. Returns 0 after it has started a snapshot fetch or failed the node,
+     * if the {@link ReplayGuard} decides so.
+     */
     private int admit(List<LogEntry> entries) {
         ReplayGuard.Decision decision = guard.admit(entries, state.levels());
         if (decision instanceof ReplayGuard.Apply apply) {
@@ -365,7 +374,10 @@ public final class Applier {
         return new SnapshotMetadata(new LogId(lastTerm, lastApplied), configurationIndex, configuration, lastTimestamp);
     }
 
-    /** Frees disk space: commits the state or takes a snapshot, and keeps none of the log that it covers. */
+    /**
+     * Frees disk space: commits a state on disk or else takes a snapshot, and removes the log entries that the result
+     * covers.
+     */
     public void compactLog(String reason) {
         loops.apply().execute(lifecycle.guard(() -> {
             if (state.configuration() == null || !condition.now().canRead()) {
@@ -398,15 +410,15 @@ public final class Applier {
         return answer;
     }
 
-    /** Replaces the state by the snapshot's. */
+    /** Replaces the state by the snapshot's on the apply loop, unless the state has already reached its index. */
     public void install(Snapshot snapshot) {
         commitIndex = Math.max(commitIndex, snapshot.index());
         loops.apply().execute(lifecycle.guard(() -> restore(snapshot)));
     }
 
     /**
-     * Restores a received snapshot that the core does not know yet; a state on disk has committed it when {@code done}
-     * runs. The leader offers only snapshots of committed entries.
+     * Restores a received snapshot that the core does not know yet. When {@code done} runs, a state on disk has made
+     * the restored state durable. The leader offers only snapshots of committed entries.
      */
     public void restoreAheadOfLog(Snapshot snapshot, Runnable done) {
         loops.apply()
@@ -423,7 +435,10 @@ public final class Applier {
         return snapshot.index() <= commitIndex && committer.isLogDurableTo(snapshot.index());
     }
 
-    /** The highest index that this node's own state, starting point or latest stored snapshot contains. */
+    /**
+     * The highest index among the last applied entry, the snapshot or state that the node started from, and its latest
+     * stored snapshot.
+     */
     public long newestOwnIndex() {
         return Math.max(
                 Math.max(lastApplied, condition.startIndex()),
@@ -439,7 +454,8 @@ public final class Applier {
     }
 
     /**
-     * Restores another member's snapshot, unless the state is newer already. Tells {@code done} whether it succeeded.
+     * Restores another member's snapshot, unless the state is newer already. Passes false to {@code done} only if a
+     * newer snapshot has replaced this one in the store.
      */
     public void rebuild(Snapshot snapshot, Consumer<Boolean> done) {
         committer.whenIdle(() -> done.accept(snapshot.index() < lastApplied || replaceState(snapshot, true)));

@@ -1,8 +1,8 @@
 package io.raftkit.runtime.apply;
 
 /**
- * Limits the time of a batch without reading the clock for each entry. Otherwise a slow state machine would delay
- * queries, and collect changes without a commit.
+ * Limits the time for applying one batch of entries, without reading the clock for each entry. Otherwise a slow state
+ * machine would delay queries, and a state on disk would pile up changes without committing them.
  */
 final class BatchTime {
     /** A batch ends early after this time. */

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves the state of a node that stops, for the next version of the application (ADR 0064). Runs after the node's loops
- * have ended, so nothing else uses the state machine.
+ * Saves the state of a node that stops, so that the next application version need not replay old commands (ADR 0064).
+ * Runs after the node's loops have ended, so nothing else uses the state machine.
  */
 public final class CleanStop {
     private static final Logger LOG = LoggerFactory.getLogger(CleanStop.class);
@@ -84,8 +84,8 @@ public final class CleanStop {
 
     /**
      * Whether the state is complete and reliable enough to be saved. A divergence that is only suspected does not
-     * prevent that, because harmless differences in results raise such suspicions again and again. The divergence
-     * marker survives the restart, so the saved state is still compared with the other members'.
+     * prevent that, because harmless differences in results raise such suspicions again and again. The stored record of
+     * the suspicion survives the restart, so the saved state is still compared with the other members'.
      */
     private boolean isTrusted() {
         Configuration configuration = state.configuration();
@@ -99,8 +99,9 @@ public final class CleanStop {
     }
 
     /**
-     * Whether commands were applied since the last commit or snapshot, so that saving the state is worthwhile. A stored
-     * checkpoint is never replaced: until a snapshot covers it, a restart of this version needs it.
+     * Whether commands were applied since the last snapshot, or the last commit of a state on disk, so that saving the
+     * state is worthwhile. A stored checkpoint is never replaced: until a snapshot covers it, a restart of this version
+     * needs it.
      */
     private boolean isNeeded() {
         return durability.isStateOnDisk()

@@ -19,7 +19,10 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Compares this version's schemas with those under which the next entries were logged. Used on the apply loop. */
+/**
+ * Compares the schemas (field names and types of commands and state) of this application version with those under which
+ * the next entries were logged. Used on the apply loop.
+ */
 @NodeScope
 final class LoggedSchemas {
     /** The data that this version would lose when it decodes a logged command. */
@@ -32,7 +35,7 @@ final class LoggedSchemas {
     private final ReplicatedState state;
     private final Peers peers;
 
-    /** The active declaration at the next entry, with which this version's schemas were last compared. */
+    /** The version and schemas that are active at the next entry, as last compared with this version's schemas. */
     private @Nullable Declaration compared;
 
     private List<String> conflicts = List.of();
@@ -52,8 +55,8 @@ final class LoggedSchemas {
     }
 
     /**
-     * Compares the schemas again if the applied declarations have changed, and updates the {@code AdditionCheck}, which
-     * keeps the state from using fields or values that are not active yet.
+     * Compares the schemas again if applied entries have changed the declared versions, and updates the
+     * {@code AdditionCheck}, which keeps the state from using fields or values that are not active yet.
      */
     void update(Levels levels) {
         if (schemas.areKnown() && checkedChanges != state.versionChanges()) {
@@ -76,7 +79,8 @@ final class LoggedSchemas {
     }
 
     /**
-     * The schemas that the state must conform to during the next entries; null if no other version needs to read it.
+     * The schemas that the state must conform to during the next entries; null if no other version needs to read it,
+     * because this node is the only member and lacks {@code holdVersion}.
      */
     private @Nullable Declaration limitOfState(@Nullable Configuration applied) {
         if (peers.members().isEmpty() && !settings.holdsVersion()) {

@@ -26,8 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a new version of the application from rewriting history (ADR 0064). It decides on the commands that no
- * checkpoint covers, on the apply loop.
+ * Keeps a new application version from changing the effect of old commands (ADR 0064). For each command that no
+ * checkpoint (a state saved at a clean stop) covers, it decides whether to apply it, fetch a snapshot instead, or stop.
+ * Used on the apply loop.
  *
  * <pre>
  *   the command                          the node asks for a snapshot   without one, it
@@ -41,8 +42,8 @@ public final class ReplayGuard {
     private static final Logger LOG = LoggerFactory.getLogger(ReplayGuard.class);
 
     /**
-     * Election timeouts for which {@link #withholdsState} lasts. Another member's optional fetch gives up within this
-     * time, and a required fetch does not.
+     * Election timeouts for which {@link #withholdsState} lasts. Another member gives up an optional {@link Fetch}
+     * within this time, but not a required one.
      */
     private static final int WITHHOLDING_TIMEOUTS = 3;
 
@@ -73,13 +74,19 @@ public final class ReplayGuard {
     /** An earlier process may have applied the entries up to here. */
     private final long appliedBefore;
 
-    /** The version whose checkpoint this process has restored; -1 if none. That version applied no later entry. */
+    /**
+     * The application version whose checkpoint (saved state) this process has restored; -1 if none. That version
+     * applied no later entry.
+     */
     private int checkpointVersion = -1;
 
     /** The index of the entry that the last snapshot fetch was meant to skip; 0 if there was no fetch. */
     private long fetchedFor;
 
-    /** The index of the last older command that was replayed for lack of a checkpoint or snapshot; 0 if none. */
+    /**
+     * The index of the last command of an older version that was replayed for lack of a checkpoint or snapshot; 0 if
+     * none.
+     */
     private long replayedIndex;
 
     private volatile long withholdsUntil = Long.MIN_VALUE;
@@ -117,7 +124,7 @@ public final class ReplayGuard {
         return replayedIndex > taker.lastIndex() && !durability.isStateOnDisk();
     }
 
-    /** The entries that count towards the next snapshot: all except replayed commands of an older version. */
+    /** The entries that count towards the next snapshot: those after the last replayed command of an older version. */
     List<LogEntry> countedForSnapshot(List<LogEntry> applied) {
         long replayed = replayedIndex + 1 - applied.get(0).index();
         return replayed <= 0 ? applied : applied.subList((int) Math.min(replayed, applied.size()), applied.size());
@@ -144,9 +151,9 @@ public final class ReplayGuard {
     }
 
     /**
-     * Decides on the next entries. After a {@link Fetch} without success, it is asked for the same entries again.
+     * Decides whether to apply the next entries. If a {@link Fetch} fails, this is called again for the same entries.
      *
-     * @param levels those that are active at the first entry
+     * @param levels the feature level and application version that are active at the first entry
      */
     Decision admit(List<LogEntry> entries, Levels levels) {
         Configuration applied = state.configuration();
@@ -176,7 +183,10 @@ public final class ReplayGuard {
         return new Apply(entries.size());
     }
 
-    /** Decides on a command that follows {@code preceding} admitted entries. Returns null if it may be applied. */
+    /**
+     * Decides on a command before which {@code preceding} entries of the batch may be applied. Returns null if it may
+     * be applied.
+     */
     private @Nullable Decision decide(LogEntry entry, Bytes command, Levels levels, int preceding) {
         LoggedSchemas.Loss loss = schemas.lossOf(command, levels, isNewMember());
         boolean usesSnapshots = taker.replacesLog() || durability.isStateOnDisk();
@@ -197,7 +207,8 @@ public final class ReplayGuard {
         // Some nodes replay old commands without fetching a snapshot: those that take no snapshots, and those that
         // restart with a state on disk, which replays few commands and may be far too large to fetch.
         boolean isExempt = rollout.isJoining() ? !usesSnapshots : !taker.replacesLog();
-        // Old commands can also follow a fetched snapshot, if its source took it before the activation.
+        // Old commands can also follow a fetched snapshot, if its sender took it before the current version became
+        // active.
         boolean isOld = precedesActiveVersion(levels);
         if (isExempt || rollout.hasCaughtUp() || (hasFetched() && !isOld)) {
             return null;
@@ -213,8 +224,8 @@ public final class ReplayGuard {
     }
 
     /**
-     * Whether entries with these levels were logged before the active version. A new member that receives the log from
-     * entry 1 does not know the active version yet, and assumes its own.
+     * Whether entries of the application version in {@code levels} were logged before the active version. A new member
+     * that receives the log from entry 1 does not know the active version yet, and assumes its own.
      */
     private boolean precedesActiveVersion(Levels levels) {
         return (isNewMember() && !log.isCompacted(1))
@@ -237,8 +248,8 @@ public final class ReplayGuard {
     }
 
     /**
-     * False if the state machine's capture is empty. Such a snapshot would erase this node's state, and the sender's
-     * state at its next start.
+     * False if the state is on the heap, this node has no snapshot and writes none, and the state machine's capture is
+     * empty. Such a snapshot would erase this node's state, and the sender's state at its next start.
      */
     private boolean areSnapshotsUsable() {
         return durability.isStateOnDisk() || taker.lastIndex() > 0 || taker.isWriting() || state.capturesContent();

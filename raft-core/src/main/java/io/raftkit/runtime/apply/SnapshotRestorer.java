@@ -75,7 +75,9 @@ final class SnapshotRestorer {
         }
     }
 
-    /** Whether a snapshot is the one from which the node was to start. All later ones come from other members. */
+    /**
+     * Whether a snapshot to restore ends no later than the node's starting point. Later ones come from other members.
+     */
     boolean isOwn(Snapshot snapshot) {
         return snapshot.index() <= condition.startIndex();
     }
@@ -85,7 +87,10 @@ final class SnapshotRestorer {
         return condition.now().content() == ReplicaCondition.Content.UNUSABLE && isOwn(snapshot);
     }
 
-    /** Continues with the state on disk, if that ends where the snapshot does and needs no repair. */
+    /**
+     * Keeps the state on disk instead of restoring the snapshot, if the state ends where the snapshot does and needs no
+     * repair. Returns whether the state was kept.
+     */
     boolean resumes(Snapshot snapshot) {
         boolean repairsState =
                 snapshot.sizeBytes() > 0 && application.verifier().damage().isPresent();
@@ -112,14 +117,17 @@ final class SnapshotRestorer {
         }
         checkpoint.supersededUpTo(isOfPeer ? Long.MAX_VALUE : snapshot.index());
         condition.restored(snapshot.index(), isOfPeer);
-        // Update the taker before calling next, which may run a pending request for a snapshot.
+        // Update the SnapshotTaker before calling next, which may run a pending request for a snapshot.
         taker.restored(snapshot);
         next.accept(snapshot);
         reporter.snapshotInstalled(snapshot);
         return true;
     }
 
-    /** Restores the checkpoint before any entry is applied. Empty if it is unreadable: the state is then as before. */
+    /**
+     * Restores the {@link Checkpoint}, the state saved at a clean stop, before any entry is applied. Returns empty if
+     * it is unreadable: the state is then as before.
+     */
     Optional<Snapshot> restoreCheckpoint(boolean needsTrial) {
         Optional<Snapshot> verified = checkpoint.verify();
         if (verified.isEmpty()) {
@@ -150,8 +158,8 @@ final class SnapshotRestorer {
     }
 
     /**
-     * Applies the commands as a test, because only {@code apply} shows whether this version can decode them. The
-     * checkpoint overwrites the resulting state.
+     * Applies the commands as a test, because only {@code apply} shows whether this version can decode them. Restoring
+     * the checkpoint then overwrites the resulting state. Returns the first failure, if any.
      */
     private Optional<StateMachineException> tryCommandsUpTo(long last) {
         Consumer<LogEntry> trial = state.trial(settings.levels().application());

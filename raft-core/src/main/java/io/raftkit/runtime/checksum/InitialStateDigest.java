@@ -31,16 +31,17 @@ public final class InitialStateDigest {
         this.schemas = schemas;
     }
 
-    /** Continues with the digest that a state on disk has stored. */
+    /** Sets the digest, for example to the one that a state on disk has stored. */
     public void resume(Bytes stored) {
         digest = stored;
     }
 
     /**
-     * Summarizes a state to which nothing was applied or restored yet.
+     * Computes the digest, if possible, of a state to which nothing was applied or restored yet.
      *
      * @param snapshotIndex the end of the node's own snapshot, which it will restore; 0 if it has none
-     * @param mayCapture false for a log in memory, as in tests, which may expect a capture only for a snapshot
+     * @param mayCapture whether {@code StateMachine.capture} may be called; false for a log in memory, as in tests,
+     *     which may expect that call only for a snapshot
      */
     public void measure(long snapshotIndex, boolean mayCapture, EventLoop apply) {
         startIndex = snapshotIndex;
@@ -54,7 +55,10 @@ public final class InitialStateDigest {
         }
     }
 
-    /** Digests captures encoded for this node's own version, because only members of equal version are compared. */
+    /**
+     * Computes the digest from the state machines' captures. They are encoded for this node's own application version,
+     * because only members of equal version are compared.
+     */
     private StateDigest ofCaptures(boolean isLater) throws IOException {
         return schemas.ownScope()
                 .run(() -> StateDigest.ofCaptures(application.parts(), schemas.hashOfStates(), isLater));
@@ -84,7 +88,7 @@ public final class InitialStateDigest {
         digest = Bytes.EMPTY;
     }
 
-    /** Empty if it is unknown. */
+    /** The encoded {@link StateDigest}; empty if it is unknown. */
     public Bytes digest() {
         return digest;
     }

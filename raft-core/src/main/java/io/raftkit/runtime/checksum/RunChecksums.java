@@ -27,12 +27,18 @@ public final class RunChecksums {
     /** Entries in a run. */
     public static final int RUN = 256;
 
-    /** The checksum of entries that this node has not applied, or has forgotten. No real one has this value. */
+    /**
+     * Stands for the checksum of entries that this node has not applied, or has forgotten. No real checksum has this
+     * value.
+     */
     public static final long UNKNOWN = 0;
 
     private static final int KEPT_RUNS = 8192;
 
-    /** The smaller limit on a host: 16 KiB per group, which still covers one second at peak throughput. */
+    /**
+     * How many checksums of runs a node on a host keeps: 16 KiB per group, which still covers one second at peak
+     * throughput.
+     */
     private static final int KEPT_RUNS_ON_HOST = 2048;
 
     private static final int KEPT_ENTRIES = 1024;
@@ -51,7 +57,7 @@ public final class RunChecksums {
     /** For each of the latest entries, the checksum of its run up to it, in a ring. */
     private final LongRing entries;
 
-    /** The first entry of the first run that this node applies whole. */
+    /** The first index of the first run (block of {@link #RUN} entries) that this node applies from its start. */
     private long firstWhole = 1;
 
     private long lastApplied;
@@ -75,12 +81,12 @@ public final class RunChecksums {
         this.entries = new LongRing(KEPT_ENTRIES);
     }
 
-    /** The first entry of the run that contains {@code index}. */
+    /** The first index of the run (block of {@link #RUN} entries) that contains {@code index}. */
     public static long startOfRun(long index) {
         return ((index - 1) & -RUN) + 1;
     }
 
-    /** Adds the result of the entry that is being applied. */
+    /** Adds the {@code comparedPart} of the current entry's result to the checksum. */
     public void addResult(StateMachine machine, Bytes command, Bytes result) {
         if (isEnabled) {
             add(comparedPart(machine, command, result), 0);
@@ -123,7 +129,7 @@ public final class RunChecksums {
         sum = (product ^ (product >>> Integer.SIZE)) + 1;
     }
 
-    /** Ends the entry at {@code index}, of any type. */
+    /** Records the checksum up to the entry at {@code index}. Called after each applied entry, of any type. */
     public void applied(long index) {
         if (!isEnabled) {
             return;
@@ -137,7 +143,7 @@ public final class RunChecksums {
         }
     }
 
-    /** Discards all checksums, because a snapshot that ends at {@code index} has replaced the state. */
+    /** Discards all checksums and continues after {@code index}, as when a snapshot has replaced the state. */
     public void restored(long index) {
         firstWhole = startOfRun(index + RUN);
         lastApplied = index;
@@ -146,7 +152,7 @@ public final class RunChecksums {
         entries.clear();
     }
 
-    /** Forgets the checksums up to an entry, at which the states were found equal. */
+    /** Treats the checksums up to {@code index} as unknown, because the state there was found equal or was accepted. */
     public void ignoreUpTo(long index) {
         ignoredUpTo = index;
     }

@@ -15,13 +15,14 @@ import org.jspecify.annotations.Nullable;
  * A summary of a state that does not depend on the order of its rows, or of the bytes in a value or capture: hash
  * tables write equal content in different orders. The arithmetic is part of the protocol.
  *
- * @param parts the number of state machines, plus a hash of their declared states' schemas; equal if comparable
+ * @param parts the number of state machines, plus a hash of their declared states' schemas; two digests are comparable
+ *     only if this value is equal
  * @param size the number of rows, or of captured bytes
  */
 public record StateDigest(Kind kind, int parts, long size, long sum) {
     static final int BYTES = 24;
 
-    /** The ordinals are stored and sent. */
+    /** What the digest was computed from. The ordinals are stored and sent, so the order must not change. */
     public enum Kind {
         ROWS,
         CAPTURE,
@@ -34,7 +35,7 @@ public record StateDigest(Kind kind, int parts, long size, long sum) {
         LATER_CAPTURE
     }
 
-    /** Null if one of the state machines lists no rows. */
+    /** The digest of all rows; null if {@code listRows} returns false for one of the state machines. */
     static @Nullable StateDigest ofRows(List<StateRows> machines) {
         long[] countAndSum = new long[2];
         BiConsumer<Bytes, Bytes> rows = (key, value) -> {
@@ -129,8 +130,8 @@ public record StateDigest(Kind kind, int parts, long size, long sum) {
     }
 
     /**
-     * Whether this state is less than half the size of the other. A capture at a restart does not count, because the
-     * program may load its initial rows only once.
+     * Whether this state is clearly less than half the size of the other. False for {@link Kind#LATER_CAPTURE}, because
+     * the program may load its initial rows only once.
      */
     private boolean lacksDataOf(StateDigest other) {
         return kind != Kind.LATER_CAPTURE && other.size > 2 * size + ByteSum.HEADER_BYTES;
@@ -151,7 +152,7 @@ public record StateDigest(Kind kind, int parts, long size, long sum) {
         return Bytes.wrap(bytes);
     }
 
-    /** Null for no bytes, and for the digest of a later version. */
+    /** Decodes a digest; null if the length is wrong, or the kind is unknown to this release. */
     @SuppressWarnings("EnumOrdinal")
     public static @Nullable StateDigest decode(Bytes bytes) {
         if (bytes.length() != BYTES || bytes.intAt(0) < 0 || bytes.intAt(0) >= Kind.values().length) {

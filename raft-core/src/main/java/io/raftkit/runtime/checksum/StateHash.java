@@ -15,9 +15,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The hashes of the application's state after one entry. The arithmetic is part of the protocol.
  *
- * @param strict of the captured bytes; {@link #NONE} if a capture is empty, and so says nothing about the state
- * @param declared of the declared states; {@link #NONE} if there are none
- * @param unordered of the captured bytes in any order
+ * @param strict the hash of the bytes that the state machines' captures write; {@link #NONE} if a capture is empty, and
+ *     so says nothing about the state
+ * @param declared the hash of the declared states (immutable values that RaftKit encodes itself); {@link #NONE} if
+ *     there are none
+ * @param unordered a digest of the captured bytes that ignores their order
  */
 public record StateHash(long index, long strict, long declared, StateDigest unordered) {
     public static final long NONE = 0;
@@ -35,7 +37,9 @@ public record StateHash(long index, long strict, long declared, StateDigest unor
         private boolean hasEmptyPart;
         private boolean hasDeclared;
 
-        /** The {@code throttle} gets the length of each piece, and may pause. */
+        /**
+         * Creates a builder that passes the length of each hashed block of bytes to {@code throttle}, which may sleep.
+         */
         public Builder(IntConsumer throttle) {
             this.throttle = throttle;
         }
@@ -66,7 +70,7 @@ public record StateHash(long index, long strict, long declared, StateDigest unor
             }
         }
 
-        /** The result, for a state whose declared parts have schemas with this hash. */
+        /** The hashes of the state at {@code index}. {@code schemas} is the hash of the declared states' schemas. */
         public StateHash build(long index, int schemas) {
             return new StateHash(
                     index,

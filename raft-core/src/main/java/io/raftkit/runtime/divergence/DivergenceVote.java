@@ -17,9 +17,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Lets a member that is suspected of divergence poll the others for their checksums of the first mismatching run, until
- * a majority of voters agrees or disagrees with it. A member that skipped the run by a snapshot has no checksum, and
- * therefore no vote.
+ * Lets a member that is suspected of divergence poll the others for their checksums of the first mismatching run of
+ * entries (see {@link RunChecksums}), until a majority of voters agrees or disagrees with it. A member that skipped the
+ * run by a snapshot has no checksum, and therefore no vote.
  *
  * <p>A disagreeing majority must confirm its answer in a second poll. A member that awaits or has received such a
  * confirmation gives none to others. So at most a minority is marked as diverged, even if two leaders reach conflicting
@@ -36,7 +36,7 @@ final class DivergenceVote {
     private long index;
     private long ours = UNKNOWN;
 
-    /** The rounds for which the confirmation is still awaited; 0 if none was asked for. */
+    /** How many more calls of {@link #round} wait for the confirming poll; 0 if no such poll is open. */
     private int roundsToConfirm;
 
     DivergenceVote(RunChecksums own, Peers peers, ReplicaDifference difference) {
@@ -106,8 +106,8 @@ final class DivergenceVote {
     }
 
     /**
-     * Whether a majority agrees with this member. That clears the member only if another member reports a different
-     * checksum for the same run.
+     * Whether the poll clears this member: the leader's verdict found no majority, but now a majority of voters has
+     * this member's checksum, and some other member has a different one.
      */
     boolean acquits() {
         List<NodeId> agreeing =

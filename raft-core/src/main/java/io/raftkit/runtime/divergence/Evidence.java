@@ -36,7 +36,10 @@ record Evidence(NodeId self, Configuration members, Map<NodeId, HashReport> repo
         return Objects.requireNonNull(reports.get(member));
     }
 
-    /** Whether this node's state equals that of all voters, or that of a majority of them that are witnesses. */
+    /**
+     * Whether this node's state equals that of all reporting members, all voters among them, or that of a majority of
+     * voters that are witnesses (did not copy their state since the first mismatch).
+     */
     boolean provesEqual() {
         List<NodeId> equal = reports.keySet().stream()
                 .filter(id -> own().matches(hashOf(id)))
@@ -52,13 +55,14 @@ record Evidence(NodeId self, Configuration members, Map<NodeId, HashReport> repo
         return some.stream().filter(reports::containsKey).anyMatch(id -> !own().matches(hashOf(id)));
     }
 
-    /** A majority of witnesses with equal declared states that differ from this node's; empty if there is none. */
+    /** Like {@link #againstDeclaredState(int, Predicate)}, for this node's own application version. */
     List<NodeId> againstDeclaredState(Predicate<NodeId> counts) {
         return againstDeclaredState(reportOf(self).version(), counts);
     }
 
     /**
-     * A majority of witnesses that run {@code version} and share a different declared state; empty if there is none.
+     * A majority of members that run {@code version} and share a declared state other than this node's; empty if there
+     * is none. Only members that pass {@code counts} and {@link #isWitness} count.
      */
     List<NodeId> againstDeclaredState(int version, Predicate<NodeId> counts) {
         return majority(version, counts.and(id -> own().differsExactlyFrom(hashOf(id))), StateHash::declared);
@@ -71,8 +75,9 @@ record Evidence(NodeId self, Configuration members, Map<NodeId, HashReport> repo
     }
 
     /**
-     * A majority of witnesses whose captures agree with each other but differ from this node's; empty if there is none.
-     * This proves a divergence only if captures are repeatable.
+     * A majority of members whose state captures agree with each other but differ from this node's; empty if there is
+     * none. Only members that pass {@code counts} and {@link #isWitness} count. This proves a divergence only if one
+     * state always yields the same captured content.
      */
     List<NodeId> againstCapture(Predicate<NodeId> counts) {
         return majority(
@@ -95,7 +100,7 @@ record Evidence(NodeId self, Configuration members, Map<NodeId, HashReport> repo
 
     /**
      * Whether a member's hash may count against this node. A member with an earlier, unresolved difference is excluded,
-     * so that at most a minority is ever outvoted.
+     * so that at most a minority is ever marked as diverged.
      */
     private boolean mayAccuse(NodeId member) {
         ReplicaDifference ours = reportOf(self).difference();
@@ -129,7 +134,7 @@ record Evidence(NodeId self, Configuration members, Map<NodeId, HashReport> repo
         return 2 * group.stream().filter(voters::contains).count() > voters.size();
     }
 
-    /** Who agrees with whom, and which members do not count. */
+    /** Describes which members have equal states, which have copied theirs, and which voters have sent no hash. */
     String describe() {
         if (own().strict() == StateHash.NONE) {
             return "The states cannot be compared, because a capture is empty";

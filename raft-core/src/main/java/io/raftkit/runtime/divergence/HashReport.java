@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
  * earlier releases ignore: a new kind of message would break programs that switch over all kinds.
  *
  * @param wanted the entry after which the receiver should hash its state, {@link #ONLY_ANSWER} or {@link #NO_ANSWER}
- * @param copiedAt see {@code ConditionTracker.copiedAt}
- * @param hash the sender's latest; null if it has none
+ * @param copiedAt the last entry that the sender may have got in another member's snapshot; 0 if none
+ * @param hash the sender's latest hash; null if it has none
  * @param version the sender's application version
- * @param difference the sender's own mismatch; null if it has none
+ * @param difference the divergence that is recorded for the sender itself; null if it has none
  */
 record HashReport(
         long wanted,
@@ -44,7 +44,7 @@ record HashReport(
         return new ChecksumsResponse(FIRST_INDEX, 0, Bytes.wrap(bytes), version, difference);
     }
 
-    /** Null if the message is of another kind. */
+    /** Decodes the report that the message carries; null if it carries none. */
     static @Nullable HashReport in(ChecksumsResponse message) {
         Bytes bytes = message.checksums();
         if (message.firstIndex() != FIRST_INDEX || message.lastIndex() != 0 || bytes.length() < HEADER_BYTES) {

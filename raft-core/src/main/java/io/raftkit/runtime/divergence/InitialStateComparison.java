@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compares the leader's {@link InitialStateDigest} with those of its followers, on the apply loop. A difference is only
- * reported, and no member is outvoted: if only one member was started with existing data, the minority is right.
+ * reported, and no member is marked as wrong: if only one member was started with existing data, the minority is right.
  */
 @NodeScope
 final class InitialStateComparison {
@@ -68,7 +68,8 @@ final class InitialStateComparison {
     }
 
     /**
-     * The members whose initial rows differ. Different captures are no proof, and only raise a risk. From any thread.
+     * The followers whose initial {@code StateRows} differ from this node's. Digests of captured bytes prove no
+     * difference, so they are only reported as a {@link Risk}. From any thread.
      */
     List<ReplicaDifference> differences() {
         return differences;
@@ -88,7 +89,7 @@ final class InitialStateComparison {
         report();
     }
 
-    /** Null if this node's initial state is unknown. */
+    /** The digest of this node's initial state; null if it is unknown. */
     @Nullable
     StateDigest ours() {
         return StateDigest.decode(own.digest());
@@ -129,8 +130,8 @@ final class InitialStateComparison {
     }
 
     /**
-     * Whether a doubtful follower's capture differs in content from this node's. That proves a difference only if
-     * captures are repeatable, which the caller must then test.
+     * Whether the capture of a {@link #doubtful} follower differs in content from this node's. That proves a difference
+     * only if one state always yields the same content, which the caller must then test.
      */
     boolean dependsOnRepeatable(Evidence found) {
         return doubtful.keySet().stream()
@@ -139,8 +140,9 @@ final class InitialStateComparison {
     }
 
     /**
-     * Resolves the doubtful followers by a survey's hashes. A leader does not pause writes to test whether its capture
-     * is repeatable; while that is unknown, a follower whose capture differs but has the same length stays doubtful.
+     * Resolves the {@link #doubtful} followers by the hashes of a {@link StateSurvey}. A leader does not pause writes
+     * to test whether one state always yields the same capture; while that is unknown, a follower whose capture differs
+     * but has the same length stays doubtful.
      */
     void surveyed(Evidence found, StateHasher hasher) {
         for (NodeId id : found.reports().keySet()) {
@@ -165,7 +167,7 @@ final class InitialStateComparison {
         report();
     }
 
-    /** An operator has declared this node's state right. */
+    /** Discards this node's digest and ends the report, because an operator has declared this node's state right. */
     void accept() {
         own.forget();
         doubtful.clear();

@@ -21,9 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The leader's side of the comparison, on the apply loop. In each round it asks each follower for the checksums that it
- * has not compared yet, so lost messages and lagging followers only delay it. After a {@link Mismatch}, it asks all
- * followers for that run alone, until it can identify the minority.
+ * The leader's side of the {@link ReplicaComparison}, on the apply loop. In each round it asks each follower for the
+ * checksums that it has not compared yet, so lost messages and lagging followers only delay it. After a
+ * {@link Mismatch}, it asks all followers for the mismatching range of entries alone, until it can identify the
+ * minority.
  *
  * <p>A member that was found to differ is not compared again: it would differ in most later runs. If that is the
  * leader, it compares no checksums.
@@ -31,7 +32,9 @@ import org.slf4j.LoggerFactory;
 final class LeaderComparison {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderComparison.class);
 
-    /** How long a mismatch waits for members that lag or are down, if it has no majority without them. */
+    /**
+     * How many rounds to wait for the checksums of members that lag or are down, if there is no majority without them.
+     */
     private static final int MAX_ROUNDS_OF_MISMATCH = 20;
 
     /** The operations that the comparison needs from its node. */
@@ -47,7 +50,7 @@ final class LeaderComparison {
         Configuration members();
     }
 
-    /** Whether a follower can be asked. */
+    /** Whether a follower can be asked for its checksums. */
     enum Reach {
         /** The follower's release does not support checksum requests. */
         NEVER,
@@ -87,7 +90,7 @@ final class LeaderComparison {
         this.host = host;
     }
 
-    /** The differences that followers report. */
+    /** The differences that followers have acknowledged as their own, except those that are only suspected. */
     List<ReplicaDifference> differences() {
         return followers.values().stream()
                 .filter(follower -> follower.isTold)
@@ -110,9 +113,9 @@ final class LeaderComparison {
         followers.keySet().retainAll(present.keySet());
         present.forEach((id, reach) -> followers.computeIfAbsent(id, any -> new Follower()).reach = reach);
 
-        // Under load, compare only complete runs, because the checksums of single entries are soon overwritten.
-        // Otherwise also compare the incomplete last run, up to an entry that the followers have had one round to
-        // apply.
+        // Under load, compare only complete runs (blocks of RUN entries), because the checksums of single entries are
+        // soon overwritten. Otherwise also compare the incomplete last run, up to an entry that the followers have had
+        // one round to apply.
         long applied = own.lastApplied();
         target = applied - appliedAtLastRound >= RUN ? startOfRun(applied + 1) - 1 : appliedAtLastRound;
         appliedAtLastRound = applied;
@@ -169,7 +172,10 @@ final class LeaderComparison {
         }
     }
 
-    /** The checksum of one run in a response; unknown if the sender runs another application version. */
+    /**
+     * The checksum at position {@code run} in a response; {@code UNKNOWN} if there is none, or the sender has another
+     * application version.
+     */
     long checksum(ChecksumsResponse response, int run) {
         boolean isComparable =
                 response.applicationVersion() == settings.levels().application() && run < response.runs();
@@ -222,7 +228,7 @@ final class LeaderComparison {
         }
     }
 
-    /** Decides if further answers are impossible, or cannot change the majority. */
+    /** Gives the verdict on a mismatch once no answer is missing, or a majority of voters has the same checksum. */
     private void decideIfClear(Mismatch open) {
         long missing = followers.entrySet().stream()
                 .filter(each -> each.getValue().reach != Reach.NEVER && each.getValue().difference == null)

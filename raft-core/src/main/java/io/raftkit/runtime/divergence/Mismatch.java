@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** A run for which two members have different checksums. Collects those of the others, to find the minority. */
+/**
+ * A range of entries for which two members have different {@link RunChecksums}. Collects the other members' checksums,
+ * to find the minority.
+ */
 final class Mismatch {
     /** The most members that a description lists on each side, so that it fits into a line and a message. */
     private static final int MAX_NAMES = 5;
@@ -36,7 +39,7 @@ final class Mismatch {
         return checksums.containsKey(member);
     }
 
-    /** The members with the checksum that most voters have; any one group if there are several. */
+    /** The members that have the checksum that is most common among the voters; in a tie, those of any one checksum. */
     List<NodeId> largestGroup(Configuration members) {
         return compared().stream()
                 .map(one -> compared().stream()

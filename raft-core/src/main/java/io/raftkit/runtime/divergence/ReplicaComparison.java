@@ -87,7 +87,7 @@ public final class ReplicaComparison {
 
     private boolean isStepPending;
 
-    /** The difference of this node that the other members were last sent. */
+    /** This node's own divergence as it was last sent to the other members; null for none. */
     private @Nullable ReplicaDifference announced;
 
     @Inject
@@ -123,7 +123,10 @@ public final class ReplicaComparison {
         this.roundAt = loops.raft().nanoTime();
     }
 
-    /** The difference of this node and, while it leads, those of its followers. From any thread. */
+    /**
+     * The divergences of this node and, while it leads, of its followers, except those that are only suspected. From
+     * any thread.
+     */
     public List<ReplicaDifference> differences() {
         return Stream.concat(
                         Stream.ofNullable(ownDifference()).filter(own -> Divergence.isReported(own)),
@@ -131,7 +134,7 @@ public final class ReplicaComparison {
                 .toList();
     }
 
-    /** Starts a round if one is due. On the raft loop, after each tick. */
+    /** Starts a round of checksum requests to the followers if one is due. On the raft loop, after each tick. */
     public void tick(RaftCore core, long now) {
         if (!takesPart() || now - roundAt < roundNanos) {
             return;
@@ -158,7 +161,10 @@ public final class ReplicaComparison {
         return settings.config().compareReplicas() && settings.levels().features() >= Levels.REVISED_RULES;
     }
 
-    /** Whether a follower can be asked. Older releases are not, because they would log each request as unknown. */
+    /**
+     * Whether a follower can be asked for checksums. Older releases are not asked, because they would log each request
+     * as unknown.
+     */
     private Reach reach(RaftCore.Replica follower, int featuresInUse) {
         if (Math.max(featuresInUse, follower.levels().features()) < Levels.REVISED_RULES) {
             return Reach.NEVER;
@@ -166,7 +172,10 @@ public final class ReplicaComparison {
         return follower.silentNanos() < roundNanos ? Reach.NOW : Reach.LATER;
     }
 
-    /** Takes the leader's request. From any thread. */
+    /**
+     * Answers a request for checksums from the leader, or from a member that holds a {@link DivergenceVote}. From any
+     * thread.
+     */
     public void onRequest(NodeId from, RequestChecksums request) {
         offer(() -> {
             ReplicaDifference told = request.difference();
@@ -191,7 +200,8 @@ public final class ReplicaComparison {
             return new ChecksumsResponse(first, last, Bytes.EMPTY, version, own);
         }
         if (checksums.lastApplied() < last) {
-            last = Math.max(first, RunChecksums.startOfRun(checksums.lastApplied() + 1)) - 1; // only complete runs
+            // only complete runs of RUN entries
+            last = Math.max(first, RunChecksums.startOfRun(checksums.lastApplied() + 1)) - 1;
         }
         last = first - 1 + Math.min(last - (first - 1), (long) MAX_RUNS * RUN);
         ByteBuffer runs = ByteBuffer.allocate((int) ((last - first + RUN) / RUN) * Long.BYTES);
@@ -228,7 +238,10 @@ public final class ReplicaComparison {
         }
     }
 
-    /** Whether an upgraded node waits for the first comparison with the active version. From any thread. */
+    /**
+     * Whether this upgraded node is not ready until it has compared its state with members on the active version. From
+     * any thread.
+     */
     public boolean delaysReadiness() {
         return !hasFailed && upgrade.delaysReadiness();
     }
@@ -243,7 +256,7 @@ public final class ReplicaComparison {
             return;
         }
         Runnable conclude = () -> execute(() -> {
-            // Run the upgrade check first: it can prove a difference that the suspicion would leave undecided.
+            // Run the upgrade check first: it can prove a difference that Suspicion would leave undecided.
             upgrade.surveyed(found);
             suspicion.surveyed(found);
             firstStates.surveyed(found, hasher);
@@ -264,7 +277,8 @@ public final class ReplicaComparison {
     }
 
     /**
-     * Sends each change of this node's difference to all members, because the leader of a quiet group does not poll.
+     * Tells all members when this node's recorded divergence changes, because the leader of a quiet (idle) group does
+     * not poll.
      */
     private void announce() {
         ReplicaDifference own = ownDifference();

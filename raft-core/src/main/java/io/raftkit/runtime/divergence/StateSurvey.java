@@ -43,7 +43,7 @@ final class StateSurvey {
      */
     private static final int RETRY_HEARTBEATS = 50;
 
-    /** The steps for which a survey waits while no member is hashing. */
+    /** How many calls of {@link #step} in a row a survey waits for missing hashes while no member is hashing. */
     private static final int MAX_IDLE_STEPS = 8;
 
     private final NodeSettings settings;
@@ -53,7 +53,7 @@ final class StateSurvey {
     private final Peers peers;
     private final EventLoop clock;
 
-    /** The reports since the last step. */
+    /** Each member's latest report since the last call of {@link #step}. */
     private final Map<NodeId, HashReport> heard = new TreeMap<>();
 
     /** The reports with a hash that is recent enough for the running survey. */
@@ -113,7 +113,7 @@ final class StateSurvey {
         return index == HashReport.ONLY_ANSWER && clock.nanoTime() < dueAt;
     }
 
-    /** Whether the last step has waited for a member that hashes, or for this node to catch up. */
+    /** Whether, at the last {@link #step}, a member was computing its hash, or this node had not caught up. */
     boolean isWorking() {
         return isWorking;
     }

@@ -43,7 +43,10 @@ import org.slf4j.LoggerFactory;
 final class Suspicion {
     private static final Logger LOG = LoggerFactory.getLogger(Suspicion.class);
 
-    /** A suspicion is reported after this many steps without progress, and after {@link #MAX_STEPS} at the latest. */
+    /**
+     * A suspected divergence is reported after this many calls of {@link #step} without progress, and after
+     * {@link #MAX_STEPS} at the latest.
+     */
     private static final int MAX_IDLE_STEPS = 25;
 
     private static final int MAX_STEPS = 3_000;
@@ -59,8 +62,8 @@ final class Suspicion {
     private final EventLoop clock;
 
     /**
-     * Whether each member started with less data than this node. Such members cannot outvote this node, which may hold
-     * the only copy of that data.
+     * Whether each member started with less data than this node. Such members do not count in a majority against this
+     * node, which may hold the only copy of that data.
      */
     private final Map<NodeId, Boolean> beganWithLess = new TreeMap<>();
 
@@ -112,12 +115,15 @@ final class Suspicion {
         return true;
     }
 
-    /** Whether {@link #step} has work, now or after a pause. Equal states also clear a node that is outvoted. */
+    /**
+     * Whether {@link #step} has work, now or after a pause. That includes a node that is outvoted (proven to differ),
+     * because states that turn out equal still clear it.
+     */
     boolean isOpen() {
         return condition.now().divergence() != null && settings.outvoting() != Outvoting.NEVER;
     }
 
-    /** The entry that a survey must cover; 0 if none is needed now. */
+    /** The lowest log index at which a {@link StateSurvey} may compare the states; 0 if no survey is needed now. */
     long entryToSurvey() {
         Divergence open = condition.now().divergence();
         return open != null && isOpen() && hasher.isSupported() && !isPaused()
@@ -202,7 +208,10 @@ final class Suspicion {
         }
     }
 
-    /** Whether the evidence outvotes this node if its captures are repeatable. */
+    /**
+     * Whether only captured bytes show a majority against this node. That is a proof only if one state always yields
+     * the same captured content.
+     */
     boolean dependsOnRepeatable(Evidence found) {
         return entryToSurvey() > 0
                 && found.againstDeclaredState(this::counts).isEmpty()
@@ -214,7 +223,8 @@ final class Suspicion {
         if (open == null || entryToSurvey() == 0 || found.own().index() < entryToSurvey()) {
             return;
         }
-        // An outvoted node is not cleared merely because a second member has diverged in the same way.
+        // A node that was proven to differ (outvoted) is not cleared merely because a second member has diverged in the
+        // same way.
         if (found.provesEqual() && !(open.isOutvoted() && found.hasMismatchAmong(open.majority()))) {
             checksums.ignoreUpTo(found.own().index());
             pause = survey.nextPause(pause);
@@ -253,7 +263,7 @@ final class Suspicion {
                 : open.difference();
         condition.differs(new Divergence(difference, verdict, majority, evidence));
         if (open.majority().isEmpty() && !majority.isEmpty()) {
-            inbox.offer(new Input.HostChanged(settings.self())); // wakes a quiet leader, which hands over
+            inbox.offer(new Input.HostChanged(settings.self())); // wakes a quiet leader, to transfer leadership
         }
     }
 

@@ -25,14 +25,18 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks that this node's application version behaves like the active one until it becomes active itself (ADR 0031).
- * Results may differ between versions, so only a declared state with an unchanged schema can show that. It is compared
- * when the node has caught up, and again after further entries. On the apply loop, unless stated.
+ * Results may differ between versions, so only a declared state (one immutable value that RaftKit encodes) with an
+ * unchanged schema can show that. The state is compared when the node has caught up, and again after further entries.
+ * On the apply loop, unless stated.
  */
 @NodeScope
 final class UpgradeCheck {
     private static final Logger LOG = LoggerFactory.getLogger(UpgradeCheck.class);
 
-    /** The node becomes ready after this many steps without progress, and after {@link #MAX_STEPS} at the latest. */
+    /**
+     * The node becomes ready after this many calls of {@link #step} without progress, and after {@link #MAX_STEPS} at
+     * the latest.
+     */
     private static final int MAX_IDLE_STEPS = 10;
 
     private static final int MAX_STEPS = 300;
@@ -111,7 +115,7 @@ final class UpgradeCheck {
         return declaration.parts().stream().map(MachineSchemas::state).toList();
     }
 
-    /** Returns the entry that a survey must cover; 0 if none is needed now. */
+    /** Returns the lowest log index at which a {@link StateSurvey} may compare the states; 0 if none is needed now. */
     long step() {
         if (!isPossible() || checksums.lastApplied() <= comparedTo || clock.nanoTime() < dueAt) {
             return 0;
@@ -162,7 +166,10 @@ final class UpgradeCheck {
         }
     }
 
-    /** Disables the check after a difference was accepted, because the check would only find it again. */
+    /**
+     * Disables the check after a difference was accepted by an operator or only logged, because the check would only
+     * find it again.
+     */
     void end() {
         isEnabled = false;
     }

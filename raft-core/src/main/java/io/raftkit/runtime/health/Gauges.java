@@ -56,7 +56,7 @@ public final class Gauges {
     private volatile Measured measured = new Measured(0, List.of(), List.of());
     private volatile long uncommittedBytes;
 
-    /** The followers at a time, and which of them were quiet. */
+    /** The followers as measured at the time {@code at}, and those of them that relied on host heartbeats then. */
     private record Measured(long at, List<Follower> followers, List<NodeId> quiet) {}
 
     @Inject
@@ -98,7 +98,10 @@ public final class Gauges {
         growth.sample(now, lastIndex);
     }
 
-    /** Measures the core, on the raft loop. */
+    /**
+     * Records the log's length, the uncommitted bytes and the followers' progress, and tells the core whose version
+     * declarations to await. On the raft loop.
+     */
     public void measure(RaftCore core, long now) {
         NodeStatus status = core.status(0);
         long lastIndex = status.lastIndex();
@@ -117,7 +120,8 @@ public final class Gauges {
     }
 
     /**
-     * The followers as last measured. In a quiet group that may be long ago, so the durations are brought up to date.
+     * The followers as last measured. In a quiet (idle) group that may be long ago, so the durations are brought up to
+     * date.
      */
     List<Follower> followers() {
         Measured last = measured;
@@ -157,7 +161,7 @@ public final class Gauges {
                 Duration.ofNanos(follower.silentNanos()));
     }
 
-    /** From any thread. */
+    /** The current gauges. From any thread. */
     public NodeGauges read() {
         List<Queue> queues = new ArrayList<>();
         queues.add(queue("commands", proposals.bytes(), config.maxPendingBytes()));

@@ -35,7 +35,7 @@ public final class HealthCheck {
     /** Members that are all connected elect a leader within this many election timeouts, if they can at all. */
     private static final int MAX_TIMEOUTS_OF_AN_ELECTION = 10;
 
-    /** A problem; a node with one that {@code stopsReads} is not ready. */
+    /** A health problem. If {@code stopsReads} is true, the node is reported as not ready. */
     private record Problem(Cause cause, boolean stopsReads, String description) {}
 
     private final NodeSettings settings;
@@ -50,7 +50,10 @@ public final class HealthCheck {
     private final ServiceProbe probe;
     private final StaleDiskDetector staleDisk;
 
-    /** The time without a leader at which all members were first seen connected; null while one is not. */
+    /**
+     * How long this node had known no leader when it first saw all members connected; null while a member is not
+     * connected, or a leader is known.
+     */
     private volatile @Nullable Duration connectedAt;
 
     private final ForeignClusterDetector otherClusters;
@@ -91,7 +94,7 @@ public final class HealthCheck {
         this.staleDisk = staleDisk;
     }
 
-    /** From any thread. */
+    /** The health of the node, given its current status. From any thread. */
     public NodeHealth of(NodeStatus status) {
         Duration withoutLeader = availability.withoutLeader();
         if (!lifecycle.isRunning()) {

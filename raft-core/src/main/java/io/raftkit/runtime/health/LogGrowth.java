@@ -15,7 +15,7 @@ import java.util.List;
 final class LogGrowth {
     private static final int MAX_SAMPLES = 1024;
 
-    /** On a host: 5 KiB for each group. */
+    /** The lower limit for a node on a host, which makes 5 KiB of samples for each group. */
     private static final int MAX_SAMPLES_ON_HOST = 128;
 
     /** The end of the log at a time, and the bytes appended until then. */
@@ -26,7 +26,7 @@ final class LogGrowth {
         }
     }
 
-    /** Oldest first, each longer than the one before. */
+    /** Oldest first, with strictly increasing {@code lastIndex}. */
     private List<Sample> samples = new ArrayList<>();
 
     private final int maxSamples;
@@ -40,7 +40,7 @@ final class LogGrowth {
         bytes += LogEntry.sizeBytes(entries);
     }
 
-    /** Records the current length. Older samples are thinned out, so that they reach back as far as necessary. */
+    /** Records the current length. At {@link #maxSamples}, drops every second sample, so that the oldest is kept. */
     void sample(long now, long lastIndex) {
         while (!samples.isEmpty() && samples.get(samples.size() - 1).lastIndex() >= lastIndex) {
             samples.remove(samples.size() - 1);

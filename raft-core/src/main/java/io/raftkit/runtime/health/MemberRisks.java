@@ -25,8 +25,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The risks that a leader sees in its members: a voter that is gone, and a version that is held back. They are computed
- * on request, so a quiet group needs no timer for them. A new leader counts the times from its election.
+ * The risks that a leader sees in its members: a voter that is unresponsive or whose disk hangs, and a version that
+ * some members keep from becoming active. They are computed on request, so a quiet group needs no timer for them. A new
+ * leader counts the times from its election.
  */
 @NodeScope
 public final class MemberRisks {
@@ -34,7 +35,10 @@ public final class MemberRisks {
     /** Election timeouts of silence after which a voter is reported as gone: longer than an ordinary restart. */
     private static final int TIMEOUTS_UNTIL_GONE = 60;
 
-    /** Election timeouts before a held version is reported. A new leader knows all running members' levels by then. */
+    /**
+     * Election timeouts before a version that cannot be activated is reported. By then, a new leader knows which
+     * versions all running members support.
+     */
     private static final int TIMEOUTS_UNTIL_HELD = 10;
 
     /** An upgrade counts as stuck if no further member is upgraded within this time. */
@@ -63,7 +67,10 @@ public final class MemberRisks {
         this.clock = loops.raft();
     }
 
-    /** Records the levels and disks of the followers, of which only a leader has any. On the raft loop. */
+    /**
+     * Records which followers have a hung disk, and which members keep a feature level or application version from
+     * becoming active. Only a leader has followers. On the raft loop.
+     */
     void measure(Levels inUse, List<RaftCore.Replica> followers, long now) {
         long limit = timeouts(TIMEOUTS_UNTIL_GONE).toNanos();
         withHungDisk = followers.stream()
@@ -131,8 +138,8 @@ public final class MemberRisks {
     }
 
     /**
-     * The members that have not declared this node's version yet. Empty unless this node is the leader and manages
-     * spares ({@code keepVoters}).
+     * The members that have not declared this node's version yet. Empty unless this node is the leader and keeps spare
+     * learners to replace voters ({@code keepVoters} is set).
      */
     List<NodeId> awaited(NodeStatus status) {
         boolean removesSpares = status.isLeader() && settings.memberPolicy().keepVoters() > 0;

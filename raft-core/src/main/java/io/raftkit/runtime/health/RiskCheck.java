@@ -18,7 +18,10 @@ import jakarta.inject.Inject;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Lists the risks of a node. Faults that already prevent service are reported by {@link HealthCheck}. */
+/**
+ * Lists the {@link Risk}s of a node: conditions that endanger its data although it may still serve. Faults that already
+ * prevent service are reported by {@link HealthCheck}.
+ */
 @NodeScope
 public final class RiskCheck {
 
@@ -58,7 +61,7 @@ public final class RiskCheck {
         this.comparison = comparison;
     }
 
-    /** From any thread. */
+    /** The current risks, without duplicates. From any thread. */
     public List<Risk> present(NodeStatus status) {
         List<Risk> risks = new ArrayList<>(early.risks().present());
         otherClusters.risk().ifPresent(risks::add);

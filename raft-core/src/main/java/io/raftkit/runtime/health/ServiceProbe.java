@@ -36,19 +36,19 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 @NodeScope
 public final class ServiceProbe {
-    /** A step is stalled if it has not finished within this many whole turns. */
+    /** An operation is stalled if it has not finished within this many turns, each of one election timeout. */
     private static final int MAX_TURNS = 3;
 
     /**
-     * The limit in turns for a commit of the state on disk, which writes much at once. {@link #MAX_TURNS} applies
-     * instead while the apply loop is stalled.
+     * The stall limit, in turns (election timeouts), for a commit of the state on disk, which writes much at once.
+     * {@link #MAX_TURNS} applies instead while the apply loop is stalled.
      */
     private static final int MAX_STATE_TURNS = 10;
 
     /**
-     * For how long each step has been stalled; zero if it is not.
+     * For how long each kind of operation has been stalled; zero if it is not.
      *
-     * @param reads since a probe last passed all its steps
+     * @param reads since a probe (a linearizable read without a query) last succeeded
      * @param applyLoop since the apply loop last ran a task
      * @param log the wait of a write to the log
      * @param state the wait of a commit of the state on disk
@@ -65,7 +65,7 @@ public final class ServiceProbe {
             boolean isConfirmed,
             boolean isApplying) {}
 
-    /** A position that a counter is expected to reach, and the turn in which it was set. */
+    /** A position that a counter is expected to reach, and the value of {@link #turn} when it was set. */
     private final class Target {
         private long position;
         private long since;
@@ -92,8 +92,8 @@ public final class ServiceProbe {
     private final EventLoop clock;
 
     /**
-     * The request number of a probe is this plus its turn. It differs with each start, because an answer to the process
-     * before may still arrive. The reads of clients begin at a random number.
+     * The request number of a probe read is this plus the current {@link #turn}. It differs with each start, because an
+     * answer to the process before may still arrive. The reads of clients begin at a random number.
      */
     private final long firstNumber;
 
@@ -103,10 +103,15 @@ public final class ServiceProbe {
     private final AtomicLong durableWrite = new AtomicLong();
     private volatile long lastWrite;
 
-    /** Written under the lock of this object, which guards the fields below. */
+    /**
+     * The number of the current turn, a period of one election timeout. Written under the lock of this object, which
+     * guards the fields below.
+     */
     private volatile long turn;
 
-    /** The index that the leader has confirmed for each recent probe, by its turn. */
+    /**
+     * The index that the leader has confirmed for each recent probe read, by the {@link #turn} in which it was sent.
+     */
     private final NavigableMap<Long, Long> confirmed = new TreeMap<>();
 
     private final Target writes = new Target();
@@ -117,7 +122,7 @@ public final class ServiceProbe {
     private long queuedIn;
     private long servedIn;
 
-    /** The last turn that began without a known leader. */
+    /** The last {@link #turn} that began without a known leader. */
     private long leaderlessIn;
 
     @Inject
@@ -133,12 +138,12 @@ public final class ServiceProbe {
         this.firstNumber = Long.MIN_VALUE + (turnBegunAt >>> 2);
     }
 
-    /** Nanoseconds until the next turn is due. */
+    /** Nanoseconds until the next turn (probing period) is due. */
     public synchronized long untilNextTurn() {
         return turnBegunAt + turnTime.toNanos() * host.timeoutFactor() - clock.nanoTime();
     }
 
-    /** Starts the next turn if it is due, and returns whether it was. */
+    /** Starts the next turn (probing period) and sends a probe read, if the turn is due. Returns whether it was. */
     public synchronized boolean beginTurn(NodeStatus status) {
         if (untilNextTurn() > 0) {
             return false;
@@ -158,7 +163,10 @@ public final class ServiceProbe {
         return true;
     }
 
-    /** Sends a probe. Also called when a leader becomes known, so that the node need not wait for the next turn. */
+    /**
+     * Sends a probe read, unless one still waits for the apply loop. Also called when a leader becomes known, so that
+     * the node need not wait for the next periodic probe.
+     */
     public synchronized void send() {
         if (isQueued.compareAndSet(false, true)) {
             queuedIn = turn;
@@ -170,8 +178,8 @@ public final class ServiceProbe {
     }
 
     /**
-     * Whether the turns of a quiet group may pause: no step has anything left to do. That counts as a probe that was
-     * served, because a group is only quiet while its leader has a majority.
+     * Whether probing may pause in a quiet (idle) group: no probe, entry, log write or state commit is pending. That
+     * counts as a successful probe, because a group is only quiet while its leader has a majority.
      */
     public synchronized boolean settles(NodeStatus status) {
         boolean isSettled = !isQueued.get()
@@ -193,8 +201,9 @@ public final class ServiceProbe {
     }
 
     /**
-     * Starts a new turn after a pause. If the leader's host has missed heartbeats, the turn is backdated to its last
-     * heartbeat: the group stayed quiet since then, but could not have served requests.
+     * Restarts the current turn (probing period) after a pause. If the leader's host has missed heartbeats, the turn is
+     * backdated to its last heartbeat, by at most one turn: the group stayed quiet since then, but could not have
+     * served requests.
      */
     public synchronized void resume(NodeStatus status) {
         long now = clock.nanoTime();
@@ -244,14 +253,17 @@ public final class ServiceProbe {
                 applied.stall(status.lastApplied()).isZero());
     }
 
-    /** Whether the leader has been known for less than two turns: a stall is then left over from the election. */
+    /**
+     * Whether the leader has been known for less than two turns (election timeouts): a stall is then left over from the
+     * election.
+     */
     synchronized boolean isLeaderNew() {
         return turn - leaderlessIn <= 1;
     }
 
     /**
-     * The round-trip time to the leader in turns, which is a lower bound for a read. A quiet follower needs this
-     * because it sends no probes, and even long-delayed host heartbeats keep it quiet.
+     * The round-trip time to the leader in turns (election timeouts), which is a lower bound for a read. A quiet
+     * follower needs this because it sends no probes, and even long-delayed host heartbeats keep it quiet.
      */
     private long turnsToLeader(NodeStatus status) {
         NodeId leader = status.leader();

@@ -22,7 +22,7 @@ public final class Budget {
     private final @Nullable SharedBudget host;
     private final AtomicLong used = new AtomicLong();
 
-    /** A budget that only counts, for a standalone node. */
+    /** A budget that counts bytes but has no limit, for a standalone node. */
     public Budget() {
         this(null);
     }
@@ -41,7 +41,10 @@ public final class Budget {
         return host == null || used() + moreBytes < SHARE || used() < host.free();
     }
 
-    /** How many bytes may be added until this queue holds as much as the host has left; at least a share. */
+    /**
+     * How many bytes may be added until this queue holds as much as the host has left; at least {@link #SHARE}, and
+     * unlimited without a host.
+     */
     public long room() {
         return host == null ? Long.MAX_VALUE : Math.max(SHARE, (host.free() - used()) / 2);
     }
@@ -71,7 +74,10 @@ public final class Budget {
         return Math.max(0, bytes) & -SHARE;
     }
 
-    /** Makes this the budget of a cache: {@code shrinkTo} drops all but this many bytes. Called on any thread. */
+    /**
+     * Makes this the budget of a cache: {@code shrinkTo} must shrink the cache to the number of bytes that it is given,
+     * and may be called on any thread.
+     */
     public void onShortage(LongConsumer shrinkTo) {
         if (host != null) {
             host.addCache(this, shrinkTo);

@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 
 /** One node's share of its host's limits, which apply in addition to its {@code RaftConfig}. Thread-safe. */
 public final class NodeLimits {
-    /** For a standalone node. */
+    /** No host limits, for a node that does not run on a host. */
     public static final NodeLimits NONE = new NodeLimits(null);
 
     static final long VERIFIED_BYTES_PER_SECOND = 8 << 20;
 
-    /** The minimum size charged for a verified piece, to cover the cost of accessing its file. */
+    /** The fewest bytes charged for one step of verifying a stored file, to cover the cost of accessing the file. */
     private static final long LEAST_VERIFIED_BYTES = 32 << 10;
 
     private final @Nullable SharedLimits host;
@@ -101,7 +101,7 @@ public final class NodeLimits {
         return host == null ? 0 : host.snapshotRate.reserve(bytes);
     }
 
-    /** Reserves bytes that were verified in the background. Returns the nanoseconds until the next piece. */
+    /** Reserves bytes that were verified in the background. Returns the nanoseconds to pause before verifying more. */
     public long pauseAfterVerifying(long bytes) {
         long counted = Math.max(LEAST_VERIFIED_BYTES, bytes);
         return host == null
@@ -109,7 +109,7 @@ public final class NodeLimits {
                 : host.verifyingRate.reserve(counted);
     }
 
-    /** Gives everything back to the host, because the node has failed or is closed. */
+    /** Closes all budgets and permits of this node, because the node has failed or is closed. */
     public void close() {
         if (host == null) {
             return;

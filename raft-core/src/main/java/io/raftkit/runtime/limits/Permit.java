@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One node's claim to one of its host's {@link Permits}. Thread-safe. */
 public final class Permit {
-    /** For a standalone node, which never waits. */
+    /** A permit that is always granted at once, for a node that does not run on a host. */
     static final Permit ALWAYS = new Permit(null);
 
     private final @Nullable Permits host;

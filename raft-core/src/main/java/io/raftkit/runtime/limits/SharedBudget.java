@@ -24,7 +24,7 @@ public final class SharedBudget {
         return new Budget(this);
     }
 
-    /** The bytes of all queues, each rounded down to whole shares. */
+    /** The bytes of all queues, each rounded down to a multiple of {@link Budget#SHARE}. */
     public long used() {
         return used.get();
     }
@@ -50,8 +50,9 @@ public final class SharedBudget {
     }
 
     /**
-     * Cuts all caches to one size, which frees at least a quarter of the budget. An idle group never frees its cache
-     * by itself, and would otherwise keep the room from those that came later.
+     * If the budget is exceeded, cuts the largest caches to a common size, until a quarter of the budget is free or all
+     * are below {@link Budget#SHARE}. An idle group never frees its cache by itself, and would otherwise leave no
+     * memory for the caches of other groups.
      */
     void reclaim() {
         if (free() >= 0 || !isReclaiming.compareAndSet(false, true)) {

@@ -16,7 +16,8 @@ public final class SharedLimits {
     final SharedBudget logTails;
     final SharedBudget events;
 
-    // Separate, because a follower may wait for a snapshot that the leader has yet to take.
+    // Taking and fetching snapshots have separate permits, because a follower may wait for a snapshot that the leader
+    // has yet to take.
     final Permits taking;
     final Permits fetching;
 

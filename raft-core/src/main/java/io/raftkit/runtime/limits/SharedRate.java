@@ -16,7 +16,9 @@ public final class SharedRate {
         this.freeAt = clock.nanoTime();
     }
 
-    /** Reserves a piece after those booked before. Returns the nanoseconds until it may start. */
+    /**
+     * Reserves time for {@code bytes} after all earlier reservations. Returns the nanoseconds until that time begins.
+     */
     synchronized long reserve(long bytes) {
         long now = clock.nanoTime();
         long delay = Math.max(0, freeAt - now);

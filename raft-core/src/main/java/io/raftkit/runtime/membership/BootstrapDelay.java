@@ -9,7 +9,10 @@ import io.raftkit.spi.Transport;
 import java.time.Duration;
 import java.util.Optional;
 
-/** How long a node that lists only itself listens for its former cluster before it begins a new one. */
+/**
+ * How long a node that lists only itself as a member waits for a former cluster to connect, before it bootstraps a new
+ * cluster.
+ */
 public final class BootstrapDelay {
     /** The most time that is added to the redial interval, for the handshake and the first message. */
     private static final Duration MAX_MARGIN = Duration.ofMillis(500);

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * The addresses at which the members serve clients. They are not in the log, because they can change with each start
  * and no decision depends on them. Each member repeats its own to the others; one without an address sends nothing.
  *
- * <p>In a quiet group, a member sends its address once a minute, and in reply to another member's address.
+ * <p>In a quiet (idle) group, a member sends its address once a minute, and in reply to another member's address.
  */
 @NodeScope
 public final class ClientAddresses {
@@ -57,7 +57,9 @@ public final class ClientAddresses {
     private int repeats;
     private volatile boolean isPaused;
 
-    /** Whether a member has sent its address while the periodic check was paused, so that a reply is pending. */
+    /**
+     * Whether an address was received or set while the periodic check was paused, so that {@link #answer} is queued.
+     */
     private final AtomicBoolean isAsked = new AtomicBoolean();
 
     @Inject
@@ -79,7 +81,7 @@ public final class ClientAddresses {
         }
     }
 
-    /** Takes the address of a member. From any thread. */
+    /** Records the address at which another member serves clients. From any thread. */
     public void received(NodeId from, Message.ClientAddress message) {
         known.keySet().removeIf(id -> !id.equals(self) && !peers.isMember(id));
         put(new Endpoint(from, message.address()));

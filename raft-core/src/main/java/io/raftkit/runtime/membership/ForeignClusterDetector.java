@@ -27,9 +27,9 @@ import org.slf4j.LoggerFactory;
  * Detects servers of other clusters (strangers) that treat this node as their member, or that the user has listed. They
  * are only reported, because a stranger must not be able to stop a cluster that has data. From any thread.
  *
- * <p>The exception is a replica on a host, if one of its own members now belongs to a cluster that supersedes the
- * replica's. The replica then refuses clients, but stays in its cluster, so that it can be inspected, backed up and set
- * aside.
+ * <p>The exception is a replica on a host, if one of its own members now belongs to a cluster that a recovery or
+ * restore has created as the successor of the replica's. The replica then refuses clients, but stays in its cluster, so
+ * that it can be inspected, backed up and set aside.
  */
 @NodeScope
 public final class ForeignClusterDetector {
@@ -37,13 +37,16 @@ public final class ForeignClusterDetector {
     private static final int MAX_STRANGERS = 8;
     private static final Duration GREETING_INTERVAL = Duration.ofSeconds(5);
 
-    /** A stranger counts as gone after this time without a sign of it. */
+    /** A server of another cluster is no longer reported after this time without contact. */
     private static final Duration MEMORY = Duration.ofSeconds(30);
 
     /** A message that every release ignores. Sending it makes both transports compare their cluster ids. */
     private static final Message GREETING = new Message.ReadIndexResponse(List.of(), Message.ReadIndexResponse.REFUSED);
 
-    /** Asks a member to greet the others, since a follower talks only to its leader. Has no effect before 0.4.0. */
+    /**
+     * Asks a member to send {@link #GREETING} to the other members, since a follower talks only to its leader. Has no
+     * effect before 0.4.0.
+     */
     private static final Message CALL_TO_GREET = new Message.ReadIndex(List.of(), false);
 
     private record Stranger(ClusterId cluster, long seenAt, long greetedAt) {}
@@ -72,7 +75,10 @@ public final class ForeignClusterDetector {
         this.hasConnections = transport.redialTime().isPresent();
     }
 
-    /** Starts to greet the listed servers that are not members, to which nothing else would ever connect. */
+    /**
+     * Starts to send a no-op message to the non-members in this node's configured member list, to which nothing else
+     * would ever connect.
+     */
     public void start() {
         if (hasConnections && !settings.others().isEmpty()) {
             raft.execute(lifecycle.guard(this::greetListed));
@@ -80,8 +86,9 @@ public final class ForeignClusterDetector {
     }
 
     /**
-     * Greets the listed non-members periodically. A replica on a host does so only while it is the only member, as
-     * after a restore, because thousands of groups may list former hosts.
+     * Periodically sends {@link #GREETING} to the non-members in this node's configured member list. A replica on a
+     * host does so only while it is the only member, as after a restore, because thousands of groups may list former
+     * hosts.
      */
     private void greetListed() {
         if (settings.limits().isShared() && !peers.members().isEmpty()) {
@@ -124,14 +131,17 @@ public final class ForeignClusterDetector {
         return availability.isSuperseded();
     }
 
-    /** Greets all members when one of them reports that this cluster is superseded, to verify that report. */
+    /**
+     * On a host, sends a no-op message to all members if this message signals that a recovered or restored cluster has
+     * replaced this one. That compares the cluster ids, and so verifies the signal.
+     */
     public void onReadIndex(Message.ReadIndex message) {
         if (message.equals(CALL_TO_GREET) && settings.limits().isShared()) {
             peers.members().forEach(member -> peers.send(member, GREETING));
         }
     }
 
-    /** Records the stranger, and returns whether it is time to greet it. */
+    /** Records a server of another cluster, and returns whether it is time to send it a {@link #GREETING}. */
     private synchronized boolean note(NodeId peer, ClusterId theirs) {
         long now = raft.nanoTime();
         strangers.values().removeIf(this::isGone);
@@ -154,7 +164,7 @@ public final class ForeignClusterDetector {
         return raft.nanoTime() - stranger.seenAt() >= MEMORY.toNanos();
     }
 
-    /** One risk for all strangers that were seen lately. */
+    /** One risk that names the servers of other clusters that were seen lately; empty if there are none. */
     public Optional<Risk> risk() {
         if (strangers.isEmpty()) {
             return Optional.empty();

@@ -33,7 +33,7 @@ public final class JoinRequests {
     /** The refusals that were logged already. A refused server keeps retrying, which must not flood the log. */
     private final Set<String> logged = ConcurrentHashMap.newKeySet();
 
-    /** The last request that this node has sent for itself since it started. */
+    /** The last join request that this node has sent for itself since it started. */
     private volatile Message.@Nullable Join ownRequest;
 
     @Inject
@@ -54,7 +54,10 @@ public final class JoinRequests {
         return join.with(admission.proof(applicant));
     }
 
-    /** Whether the core may handle a request. If not, answers it. */
+    /**
+     * Whether the core may handle this join message. An applicant that is not admitted is sent a refusal; a refusal of
+     * this node's own request is reported.
+     */
     public boolean mayPass(NodeId from, Message.Join join) {
         NodeId applicant = join.applicant().id();
         if (!join.refusal().isEmpty()) {
@@ -88,8 +91,8 @@ public final class JoinRequests {
     }
 
     /**
-     * The reason to refuse a join request, if any. A member that an administrator has added needs no admission: the
-     * first server to connect with its id becomes that member.
+     * The reason to refuse a join request, if any. A member that an administrator has added is not checked by the
+     * {@link Admission}: the first server to connect with its id becomes that member.
      */
     private Optional<String> objection(Message.Join join) {
         Member applicant = join.applicant();

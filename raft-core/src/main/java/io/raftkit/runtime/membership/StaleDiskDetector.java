@@ -18,8 +18,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a member that its disk was replaced: the cluster knows it by another incarnation, and ignores its responses.
- * The member cannot see that in its own log, because the leader never gets to send it the new configuration.
+ * Tells a member that its disk was replaced: the cluster knows it by another {@link Incarnation} (storage identity),
+ * and ignores its responses. The member cannot see that in its own log, because the leader never gets to send it the
+ * new configuration.
  *
  * <p>The leader therefore sends its committed configuration in an {@code IntroduceResponse}. The {@code echo} field of
  * that message normally repeats the nonce of the request that it answers. Here it holds a value that is derived from
@@ -30,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 public final class StaleDiskDetector {
 
     /**
-     * Election timeouts for which a former incarnation must keep responding before it is notified. This rules out
-     * responses that were merely delayed.
+     * Election timeouts for which a member with an outdated {@link Incarnation} must keep responding before it is
+     * notified. This rules out responses that were merely delayed.
      */
     private static final int TIMEOUTS_UNTIL_NOTICE = 2;
 
@@ -56,7 +57,9 @@ public final class StaleDiskDetector {
         this.clock = loops.raft();
     }
 
-    /** Examines a message on its way to the core. */
+    /**
+     * Checks a received message for a sender with an outdated disk, or for the leader's notice that this node has one.
+     */
     public void observe(NodeId from, Message message, Supplier<NodeStatus> status) {
         if (message instanceof Message.Counted response && isReplaced(peers.configuration(), from, response.sender())) {
             notifyIfPersistent(from, response.sender(), status.get());

@@ -13,7 +13,8 @@ public final class ActiveVersions {
     private final Map<Integer, Integer> byOwnVersion = new ConcurrentHashMap<>();
 
     /**
-     * Records a group's active version, unless it has none yet or the configuration predates this replica's joining.
+     * Records a group's active application version, for a node on a host with {@code holdVersion}. Ignores a
+     * configuration that has no version or feature level yet, or does not list this node.
      */
     public void record(NodeSettings node, Configuration configuration) {
         Levels active = configuration.levels();

@@ -31,13 +31,16 @@ public final class Availability {
     private volatile boolean hasLostData;
     private volatile boolean isRemoved;
 
-    /** Why this node cannot become a member, and what to do; null if there is no obstacle. */
+    /** Why this node cannot join or bootstrap a cluster, and what to do; null if there is no obstacle. */
     private volatile @Nullable String obstacle;
 
-    /** The last refusal of this node's request to join; null if there was none. Counts only for a newcomer. */
+    /**
+     * The last refusal of this node's request to join; null if there was none. Reported only while the node belongs to
+     * no cluster or has lost its data.
+     */
     private volatile @Nullable String refusal;
 
-    /** Why this replica serves no more; null unless its cluster is superseded. */
+    /** Why this replica serves no more; null unless a recovered or restored cluster has replaced its cluster. */
     private volatile @Nullable String supersession;
 
     private volatile boolean isDiskFull;
@@ -45,7 +48,7 @@ public final class Availability {
     /** Why the last commit of the state on disk has failed; null if it has not. */
     private volatile @Nullable String stateCommitFailure;
 
-    /** The commits of the state on disk, which run one at a time. */
+    /** How many commits of the state on disk have begun. They run one at a time. */
     private final AtomicLong stateCommitsBegun = new AtomicLong();
 
     private volatile long stateCommitsEnded;
@@ -93,7 +96,10 @@ public final class Availability {
         isRemoved = true;
     }
 
-    /** Marks the cluster as superseded until the node stops, even if the successor becomes unreachable. */
+    /**
+     * Marks the cluster as replaced by a recovered or restored {@code successor} until the node stops, even if the
+     * successor becomes unreachable.
+     */
     public void superseded(ClusterId successor, NodeId member) {
         supersession = settings + " does not serve: its cluster is superseded by the recovered or restored cluster "
                 + successor + " on " + member + ". Ask that host" + afterRemoval();
@@ -148,7 +154,7 @@ public final class Availability {
         return stateCommitFailure;
     }
 
-    /** Whether the cluster knows this node by an incarnation whose data is lost. */
+    /** Whether the cluster knows this node by an earlier storage identity ({@code Incarnation}), whose data is lost. */
     public boolean hasLostData() {
         return hasLostData;
     }
@@ -168,7 +174,7 @@ public final class Availability {
         return termOfLeader;
     }
 
-    /** Whether others have told this node that it was removed from the cluster. */
+    /** Whether other servers have told this node that it was removed from the cluster. */
     public boolean isRemoved() {
         return isRemoved;
     }

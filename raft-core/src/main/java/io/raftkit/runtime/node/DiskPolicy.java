@@ -12,7 +12,10 @@ import java.util.function.Supplier;
  * Compacts the log when its store asks for that, and lets a leader with a full disk hand over its leadership.
  */
 public final class DiskPolicy implements DiskListener {
-    /** A leader that is elected again while its disk is still full keeps leading for this many reports of that. */
+    /**
+     * After a leadership transfer for a full disk, the next one waits until {@link #full} has been called at least
+     * twice this many times in total.
+     */
     private static final int MIN_REPORTS_BETWEEN_HANDOVERS = 16;
 
     private final Availability availability;
@@ -23,10 +26,10 @@ public final class DiskPolicy implements DiskListener {
 
     private volatile OptionalLong usableBytes = OptionalLong.empty();
 
-    /** Reports since the disk became full; used on the disk loop. */
+    /** The calls of {@link #full} since the disk became full; used on the disk loop. */
     private int fullDiskReports;
 
-    /** The number of reports at which leadership is handed over again. */
+    /** The value of {@link #fullDiskReports} at which leadership is transferred again. */
     private volatile int nextHandover;
 
     DiskPolicy(Availability availability, EventReporter reporter) {
@@ -45,22 +48,22 @@ public final class DiskPolicy implements DiskListener {
         compact = compaction;
     }
 
-    /** The state is being written to its disk. */
+    /** Records that a commit of the state on disk has begun. */
     public void stateCommitBegins() {
         availability.stateCommitBegins();
     }
 
-    /** The state on disk is durable. */
+    /** Records that the commit of the state on disk has succeeded. */
     public void stateCommitted() {
         availability.stateCommitEnded(null);
     }
 
-    /** The state on disk could not be committed. */
+    /** Records that the commit of the state on disk has failed. */
     public void stateNotCommitted(IOException cause) {
         availability.stateCommitEnded(Objects.requireNonNullElse(cause.getMessage(), cause.toString()));
     }
 
-    /** The state on disk cannot be committed, and this node applies no commands until it can. */
+    /** Logs that no commands are applied until the state's disk has space. A leader also transfers its leadership. */
     public void applyingWaitsForSpace() {
         reporter.applyingWaitsForSpace();
         if (availability.isLeader()) {
@@ -107,8 +110,8 @@ public final class DiskPolicy implements DiskListener {
 
     /**
      * Hands leadership over when the disk becomes full. If leadership comes back, the other disks are probably full as
-     * well: then the number of reports until the next attempt doubles each time. A handover that failed is tried again
-     * with the next report.
+     * well: then the number of {@link #full} calls until the next attempt doubles each time. A handover that failed is
+     * tried again with the next call.
      */
     private void handOver() {
         nextHandover = 2 * Math.max(fullDiskReports, MIN_REPORTS_BETWEEN_HANDOVERS);

@@ -43,11 +43,11 @@ public final class EventReporter implements RiskSource {
 
     private final Map<NodeId, Incarnation> newIncarnations = new ConcurrentHashMap<>();
 
-    // Calls of the listener.
+    // The listener call that is running now, and the last one that was found to block.
     private volatile @Nullable Runnable runningCall;
     private volatile @Nullable Runnable heldUpCall;
 
-    /** The term in which the listener knows this node as the leader, or 0. On its loop. */
+    /** The term in which the listener knows this node as the leader, or 0. Used on the listener's loop. */
     private long announcedTerm;
 
     EventReporter(
@@ -90,7 +90,9 @@ public final class EventReporter implements RiskSource {
         }
     }
 
-    /** Reports what the node has recovered from its stores. */
+    /**
+     * Reports the role and configuration that the node has recovered, and logs what a node without a cluster does next.
+     */
     public void recovered(NodeStatus status) {
         availability.recovered(status.role());
         measurements.reportPresent(status);
@@ -153,7 +155,9 @@ public final class EventReporter implements RiskSource {
         callListener(() -> listener.configurationChanged(configuration));
     }
 
-    /** Reports that the cluster knows this node by another incarnation than the one on its disk. */
+    /**
+     * Reports that the cluster knows this node by another {@link Incarnation} (storage identity) than that of its disk.
+     */
     public void identityLost(Incarnation expected) {
         availability.identityLost();
         LOG.error(
@@ -175,7 +179,10 @@ public final class EventReporter implements RiskSource {
         callListener(() -> listener.membersDiffer(differences));
     }
 
-    /** Reports how the initial members that this node was given differ from those of others; empty if they agree. */
+    /**
+     * Reports how the initial members that this node was given differ from other servers' lists. {@code differences} is
+     * empty if they agree.
+     */
     public void membersDiffer(List<String> differences) {
         if (differences.isEmpty()) {
             availability.obstacleGone();
@@ -190,7 +197,7 @@ public final class EventReporter implements RiskSource {
         callListener(() -> listener.membersDiffer(differences));
     }
 
-    /** Reports that the others have a cluster without this node. */
+    /** Reports that the servers that this node has contacted form a cluster of which it is not a member. */
     public void notAMember(Configuration cluster) {
         String obstacle = "it is not a member of the cluster of " + cluster.members()
                 + ": add it there by changeMembership(..), or restart it with join(..)";
@@ -297,7 +304,7 @@ public final class EventReporter implements RiskSource {
         }
     }
 
-    /** Records a risk. The caller logs the failure. */
+    /** Records that taking, sending or receiving a snapshot has failed, for {@link #risks}. The caller logs it. */
     public void snapshotFailed(SnapshotProgress.Activity activity, Throwable cause) {
         snapshotFailures.failed(activity, cause);
     }

@@ -9,12 +9,12 @@ import io.raftkit.model.RaftConfig;
 public interface GroupWatch {
     GroupWatch LONE = new GroupWatch() {};
 
-    /** Receives changes of hosts, which need not be members of the group. Does not block. */
+    /** Receives changes in the status of other hosts, which need not be members of the group. Must not block. */
     interface Listener {
         /** See {@link io.raftkit.consensus.Input.HostChanged}. */
         void hostChanged(NodeId host);
 
-        /** The host has restarted, and no closed connection has shown that. */
+        /** Reports a restart of the host that no closed connection has revealed. */
         void hostRestarted(NodeId host);
     }
 

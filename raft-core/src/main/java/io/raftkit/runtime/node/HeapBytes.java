@@ -5,10 +5,10 @@ import java.util.List;
 
 /**
  * The size of entries on the heap, which is several times their size in the log if they are small. Limits on entries
- * that are in flight, not stepped yet, or cached count this size.
+ * that are in flight, waiting for the core, or cached count this size.
  */
 public final class HeapBytes {
-    /** Per entry, besides its record: two objects, an array header, and its places in lists and queues. */
+    /** Heap bytes per entry beyond its size in the log: two objects, an array header, and references in collections. */
     static final int OVERHEAD_BYTES = 120;
 
     private HeapBytes() {}

@@ -25,7 +25,7 @@ import java.util.function.Supplier;
  */
 @NodeScope
 public final class Inbox {
-    /** The maximum of proposals in one batch; the rest waits for the next one. */
+    /** The most proposals, read batches or other inputs that one {@link #take} removes, for each of these kinds. */
     private static final int MAX_BATCH = 4096;
 
     /** A queue that has held more proposals is replaced when it is empty, because it does not shrink. */
@@ -42,7 +42,10 @@ public final class Inbox {
     /** A batch of this size is not delayed for further proposals: writing it takes longer than the sync. */
     private static final long MAX_LINGERING_BYTES = 128 << 10;
 
-    /** The linger time of reads is that of proposals divided by this number, because reads need no sync. */
+    /**
+     * Reads wait for further requests ({@link Linger}) as long as proposals do, divided by this number, because reads
+     * need no sync.
+     */
     private static final int READ_LINGER_DIVISOR = 3;
 
     /**
@@ -55,10 +58,15 @@ public final class Inbox {
 
     private final Object proposalLock = new Object();
 
-    /** Guarded by its lock. A concurrent queue would allocate a node for each proposal, at a measurable cost. */
+    /**
+     * Guarded by {@link #proposalLock}. A concurrent queue would allocate a node for each proposal, at a measurable
+     * cost.
+     */
     private Deque<Proposal> proposals = new ArrayDeque<>();
 
-    /** When the first of {@link #proposals} was added, if the node is observed. Guarded by their lock. */
+    /**
+     * When the first of {@link #proposals} was added, if the node has an observer. Guarded by {@link #proposalLock}.
+     */
     private long waitingSince;
 
     private final Queue<Supplier<RequestId>> reads = new ConcurrentLinkedQueue<>();
@@ -67,7 +75,7 @@ public final class Inbox {
     private final Budget messageBytes;
     private final Budget proposalBytes;
 
-    /** Entries that the log store holds on the heap until they are durable. */
+    /** The bytes of entries that the log store holds on the heap until they are durable. */
     private final Budget unwrittenBytes;
 
     private final AtomicBoolean isScheduled = new AtomicBoolean();
@@ -193,7 +201,7 @@ public final class Inbox {
         }
     }
 
-    /** Records that a read has joined a batch that waits here for a quorum. */
+    /** Records that a read has joined a queued batch of quorum reads. Ends the batch's delay if no more are awaited. */
     public void readJoined() {
         if (readLinger.arrived()) {
             wake();

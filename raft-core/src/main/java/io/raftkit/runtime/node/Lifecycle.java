@@ -33,12 +33,14 @@ public final class Lifecycle {
         return !closed && failure.get() == null;
     }
 
-    /** Stops guarded tasks and refuses requests from now on. */
+    /** Marks the node as closed: tasks wrapped by {@link #guard} no longer run, and requests are refused. */
     public void close() {
         closed = true;
     }
 
-    /** Stops the node permanently. Later failures are ignored. A store's future may have wrapped the cause. */
+    /**
+     * Stops the node permanently. Later failures are ignored. A {@link CompletionException} is unwrapped to its cause.
+     */
     public void fail(Throwable reported) {
         Throwable cause =
                 reported instanceof CompletionException && reported.getCause() != null ? reported.getCause() : reported;

@@ -13,10 +13,12 @@ import io.raftkit.spi.EventLoop;
  * the number of answers, as long as {@link LingerTuner} measures a gain. Thread-safe.
  */
 final class Linger {
-    /** A batch of this size is large enough: the fixed costs no longer matter. */
+    /** The most requests to wait for. In a batch of this size, the fixed costs no longer matter. */
     static final int MAX_AWAITED = 256;
 
-    /** After a timeout, this many answered batches cause no delay. */
+    /**
+     * After the awaited requests have failed to arrive in time, this many calls of {@link #answering} start no wait.
+     */
     static final int PAUSE_BATCHES = 16;
 
     /** When the wait is extended for many clients, it may last this long for each request that was answered. */
@@ -37,10 +39,10 @@ final class Linger {
     private int pause;
 
     /**
-     * Creates a linger that awaits nothing.
+     * Creates an instance that awaits no requests yet.
      *
-     * @param usualNanos how long after an answer a batch may be delayed; 0 for never
-     * @param maxNanos the same for a stretched wait
+     * @param usualNanos how long after an answer a batch may be delayed if the wait is not extended
+     * @param maxNanos the longest delay when the wait is extended for many clients; 0 disables all delays
      * @param onTimeout runs on the raft loop when a delayed batch may be due
      */
     Linger(EventLoop raft, long usualNanos, long maxNanos, Runnable onTimeout) {

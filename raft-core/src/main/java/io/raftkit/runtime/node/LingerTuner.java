@@ -11,21 +11,22 @@ package io.raftkit.runtime.node;
 final class LingerTuner {
     private static final long PERIOD_NANOS = 100_000_000;
 
-    /** The longer linger must raise the throughput by this factor, which noise rarely does. */
+    /** The longer {@link Linger} delay must raise the throughput by this factor, which noise rarely does. */
     private static final double MIN_GAIN = 1.1;
 
-    /** Bounds the time between trials to 16 periods while the longer linger is in use. */
+    /** Bounds the time between trials to 16 periods while the longer {@link Linger} delay is in use. */
     private static final int MAX_SCORE = 4;
 
     /**
-     * While the longer linger does not help, it is tried in one period of 129, too rarely to affect the p99 latency.
+     * While the longer {@link Linger} delay does not help, it is tried in one period of 129, too rarely to affect the
+     * p99 latency.
      */
     private static final int MIN_SCORE = -7;
 
-    /** Positive if the longer linger has performed better. */
+    /** Positive if the longer {@link Linger} delay has performed better in recent trials. */
     private int score;
 
-    /** 0 during a trial. */
+    /** The periods until the other delay is tried; 0 during that trial. */
     private int periodsUntilTrial = 1;
 
     private long periodBegan;

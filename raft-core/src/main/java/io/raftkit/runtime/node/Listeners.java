@@ -30,7 +30,10 @@ public final class Listeners implements InvocationHandler {
                 NodeListener.class.getClassLoader(), new Class<?>[] {NodeListener.class}, new Listeners(all));
     }
 
-    /** Whether a result of {@link #of} does nothing in the method with this name. */
+    /**
+     * Whether the listener, or each listener that {@link #of} has combined in it, keeps the default method
+     * {@code event}.
+     */
     static boolean ignore(NodeListener listener, String event) {
         if (Proxy.isProxyClass(listener.getClass())
                 && Proxy.getInvocationHandler(listener) instanceof Listeners several) {

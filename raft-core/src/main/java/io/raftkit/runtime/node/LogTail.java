@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class LogTail {
     private static final int INITIAL_CAPACITY = 16;
 
-    /** The maximum initial capacity of a result. */
+    /** The maximum initial capacity of the list that {@link #read} returns. */
     private static final int MAX_INITIAL_RESULT = 4096;
 
     private final long maxBytes;
@@ -32,7 +32,7 @@ final class LogTail {
         this.budget = budget;
     }
 
-    /** Adds entries. If they do not follow the last one, they replace all others. */
+    /** Adds entries. If they do not follow the last one, all entries held so far are dropped. */
     synchronized void append(List<LogEntry> entries) {
         for (LogEntry entry : entries) {
             if (count > 0 && entry.index() != firstIndex + count) {

@@ -22,7 +22,7 @@ public final class Measurements {
         observer = next;
     }
 
-    /** Whether the node is observed. If not, callers can skip their measurements. */
+    /** Whether the node has a {@link NodeObserver}. If not, callers can skip their measurements. */
     public boolean isObserved() {
         return !observer.equals(NodeObserver.NONE);
     }

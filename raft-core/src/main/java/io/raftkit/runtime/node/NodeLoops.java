@@ -35,7 +35,7 @@ public final class NodeLoops {
         queries = number -> loops.open(settings + "-" + number + "-query");
     }
 
-    /** Steps the Raft core, if possible where its messages arrive. Its tasks never block. */
+    /** Steps the Raft core, if possible on the transport's thread that receives its messages. Its tasks never block. */
     public EventLoop raft() {
         return raft;
     }
@@ -65,12 +65,14 @@ public final class NodeLoops {
         return snapshot;
     }
 
-    /** Makes the state of a durable state machine durable. */
+    /** Runs the commits of a state machine that keeps its state on disk. */
     public EventLoop commit() {
         return commit;
     }
 
-    /** Opens a further loop for the second step of queries; one task takes as long as one query. */
+    /**
+     * Opens a further loop that runs the part of queries that needs no apply loop; one task takes as long as one query.
+     */
     public EventLoop openForQueries(int number) {
         return queries.apply(number);
     }

@@ -18,18 +18,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param members the members of a new cluster, this node included; for a node that joins an existing cluster, itself
  *     and the members to contact
- * @param joinAs the suffrage with which the node joins an existing cluster, null if it does not join one
+ * @param joinAs whether the node joins an existing cluster as a learner or as an observer; null if it does not join one
  * @param config limits and timeouts
  * @param random decides election timeouts and the first request number
  * @param isNonBlocking whether the state machine and the callbacks of clients never block, so that they may run on the
  *     raft loop
  * @param linger how long a batch of proposals may wait for further ones
  * @param maxLinger how long it may wait while that raises the throughput
- * @param levels the levels that this node supports
- * @param outvoting the evidence of divergence that a majority needs to outvote this node
+ * @param levels the highest feature level and application version that this node supports
+ * @param outvoting the evidence of divergence that a majority needs to mark this node's state as wrong
  * @param limits its part of the limits of its host
- * @param neverBootstraps whether it bootstraps no cluster with empty stores
- * @param holdsVersion whether a new version of the application waits for an operator
+ * @param neverBootstraps whether the node, if its stores are empty, waits for an existing cluster instead of
+ *     bootstrapping one
+ * @param holdsVersion whether a new version of the application becomes active only after an operator has confirmed it
  * @param memberPolicy how it replaces and removes silent members while it leads
  * @param checkpointTimeout how long a clean stop may take to save the state; zero for no checkpoints
  */
@@ -166,7 +167,7 @@ public record NodeSettings(
                 .orElseThrow();
     }
 
-    /** The members without this node. */
+    /** The {@link #members} other than this node. */
     public List<Endpoint> others() {
         return members.stream().filter(member -> !member.id().equals(self)).toList();
     }

@@ -1,6 +1,9 @@
 package io.raftkit.runtime.node;
 
-/** What it takes for a majority of the voters to outvote this node: see {@code RaftNodeBuilder.outvoteReplicas}. */
+/**
+ * What it takes for a majority of the voters to outvote this node, that is, to mark its state as wrong: see
+ * {@code RaftNodeBuilder.outvoteReplicas}.
+ */
 public enum Outvoting {
     /** Different results are only reported, and the states are not compared. */
     NEVER,

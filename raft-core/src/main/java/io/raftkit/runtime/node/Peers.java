@@ -29,7 +29,10 @@ public final class Peers {
     private final NodeSettings settings;
     private final CompletableFuture<Void> configured = new CompletableFuture<>();
 
-    /** Current members, former members and other known servers, the latest last. Used on the raft loop once it runs. */
+    /**
+     * Current members, former members and other known servers, the most recently added last. Used on the raft loop once
+     * it runs.
+     */
     private final Map<NodeId, Endpoint> known = new LinkedHashMap<>();
 
     private volatile ClusterId cluster = ClusterId.NONE;
@@ -47,7 +50,10 @@ public final class Peers {
         transport.send(to, new Envelope(settings.group(), cluster, message));
     }
 
-    /** The other members, in the current configuration or as the user has named them. From any thread. */
+    /**
+     * The other members, in the current configuration or, if there is none yet, in the list that the user has
+     * configured. From any thread.
+     */
     public List<NodeId> members() {
         List<Endpoint> members = configuration.endpoints();
         return (members.isEmpty() ? settings.members() : members)
@@ -82,7 +88,7 @@ public final class Peers {
         return transport.certificateExpiry();
     }
 
-    /** The longest result that a message to another server can carry. */
+    /** The most bytes of a command, result or other payload that one message to another server can carry. */
     public int maxPayloadBytes() {
         return transport.maxPayloadBytes();
     }
@@ -147,7 +153,7 @@ public final class Peers {
         return configuration.concerns(id);
     }
 
-    /** Whether the server is in the current configuration with this incarnation, as far as that is known. */
+    /** Whether the server is in the current configuration with this storage identity, as far as that is known. */
     public boolean isMember(NodeId id, Incarnation incarnation) {
         return configuration.isOf(id, incarnation);
     }
@@ -157,7 +163,10 @@ public final class Peers {
         return !envelope.cluster().equals(cluster) && envelope.group().equals(settings.group());
     }
 
-    /** Whether a message comes from this node's group, and from its cluster or a server without a cluster yet. */
+    /**
+     * Whether a message comes from this node's group, and names this node's cluster unless either side has no cluster
+     * yet.
+     */
     public boolean isOurs(Envelope envelope) {
         boolean eitherIsNew =
                 cluster.equals(ClusterId.NONE) || envelope.cluster().equals(ClusterId.NONE);

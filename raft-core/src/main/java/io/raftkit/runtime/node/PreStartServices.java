@@ -5,8 +5,9 @@ import io.raftkit.spi.EventLoops;
 import io.raftkit.spi.NodeListener;
 
 /**
- * The parts of a node that exist before it starts: it can be observed and closed by then, and its log store reports on
- * the disk while it recovers. Dagger passes each of them to the other parts that need it.
+ * The parts of a node that exist before it starts. They are needed early, because the node can already be observed and
+ * closed, and its log store reports disk events during recovery. Dagger passes each of them to the other parts that
+ * need it.
  */
 public record PreStartServices(
         Lifecycle lifecycle,

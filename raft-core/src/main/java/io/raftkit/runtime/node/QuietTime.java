@@ -6,8 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Lets the periodic tasks of a node pause while its group is quiet. They then have no timers: they run when the group
- * wakes, and otherwise with its slow heartbeat. A standalone node is never quiet. On the raft loop, unless stated.
+ * Lets the periodic tasks of a node pause while its group is quiet, that is, idle and relying on host heartbeats. The
+ * tasks then have no timers: they run when the group wakes, and otherwise with its slow heartbeat. A standalone node is
+ * never quiet. On the raft loop, unless stated.
  */
 @NodeScope
 public final class QuietTime {
@@ -33,7 +34,10 @@ public final class QuietTime {
         paused.add(task);
     }
 
-    /** Records the state of the core after its steps. */
+    /**
+     * Records whether the core is quiet after its steps. Runs the paused tasks if it has woken, or has stayed quiet for
+     * half an election timeout since they last ran.
+     */
     public void stepped(boolean isQuietNow) {
         if (isQuietNow && !isQuiet) {
             isQuiet = true;

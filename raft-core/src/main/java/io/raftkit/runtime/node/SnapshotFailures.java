@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class SnapshotFailures implements RiskSource {
 
-    /** Several times the longest pause between two attempts of a transfer. */
+    /**
+     * Election timeouts without an attempt after which the failure of a transfer is forgotten: several times the
+     * longest pause between two attempts.
+     */
     private static final int TIMEOUTS_WITHOUT_ATTEMPT = 20;
 
     private record Failure(String cause, long count, long attemptedAt) {}

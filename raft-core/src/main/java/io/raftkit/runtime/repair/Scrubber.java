@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies the files of a node slowly, and repairs corrupt ones (ADR 0051). Each piece is a task of the bulk loop, so
- * the groups of a host need no threads for it. Does nothing unless a store is {@link Verifiable}.
+ * Verifies the files of a node slowly, and repairs corrupt ones (ADR 0051). Each chunk is verified in a task of the
+ * bulk loop, so the groups of a host need no threads for it. Does nothing unless a store is {@link Verifiable}.
  *
  * <pre>
  *   corrupt    repaired by
@@ -49,7 +49,7 @@ public final class Scrubber {
     private static final long HOUR = Duration.ofHours(1).toNanos();
     private static final long DAY = Duration.ofDays(1).toNanos();
 
-    /** The pause after a round, as a multiple of its duration. */
+    /** The pause after verifying all stores, as a multiple of the time that this has taken. */
     private static final int PAUSE_FACTOR = 100;
 
     private final Verifier log;
@@ -66,11 +66,12 @@ public final class Scrubber {
 
     private volatile List<Path> setAside = List.of();
 
-    /** Why the last pass over a store has failed. */
+    /** For each store whose last verification could not read a file, the description of that failure. */
     private final Map<Verifier, String> unreadable = new ConcurrentHashMap<>();
 
     /**
-     * The corruption found by the last review. It stays a risk until the files that a repair has set aside are listed.
+     * The corruption found by the last {@link #review}. It stays a risk until the next one, which also lists the files
+     * that a repair has moved out of use.
      */
     private volatile List<String> seen = List.of();
 
@@ -106,7 +107,7 @@ public final class Scrubber {
         this.firstPause = MINUTE / thresholds.divisor();
     }
 
-    /** Called before the core's first step. */
+    /** Records corruption found at the start, and schedules the verification. Called before the core's first step. */
     public void start(StartingPoint start) {
         if (stores.isEmpty()) {
             return;
@@ -159,7 +160,7 @@ public final class Scrubber {
         return settings.limits().isShared() ? HOUR : firstPause;
     }
 
-    /** Verifies the next piece of a store, and runs {@code next} after the last. */
+    /** Verifies a store, one chunk per task, and runs {@code next} at the end or after a read failure. */
     private void verify(Verifier store, Verifier.@Nullable Pass begun, boolean isSlow, Runnable next) {
         try {
             Verifier.Pass pass = begun == null ? store.begin() : begun;
@@ -247,7 +248,7 @@ public final class Scrubber {
                 .toList();
     }
 
-    /** From any thread. */
+    /** The risks from corrupt, unreadable and quarantined files. From any thread. */
     public List<Risk> risks() {
         Set<String> descriptions = new LinkedHashSet<>(unrepaired());
         descriptions.addAll(seen);

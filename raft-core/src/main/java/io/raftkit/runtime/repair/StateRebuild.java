@@ -51,7 +51,10 @@ public final class StateRebuild {
     /** Election timeouts without progress, after which the source is dropped, or the rebuild fails if there is none. */
     private static final int MAX_SILENT_TIMEOUTS = 6;
 
-    /** The shorter limit for an optional fetch. After a restart of all members, none may be able to send a snapshot. */
+    /**
+     * Replaces {@link #MAX_SILENT_TIMEOUTS} for a {@link ReplayGuard.Fetch} that is not required. It is shorter,
+     * because after a restart of all members, none may be able to send a snapshot.
+     */
     private static final int OPTIONAL_TIMEOUTS = 2;
 
     /** Election timeouts for which a leader waits until another voter has taken over. */
@@ -116,7 +119,7 @@ public final class StateRebuild {
         this.electionTimeout = settings.config().electionTimeout().toNanos();
     }
 
-    /** See {@code RaftNode.rebuildState}; null for any suitable source. From any thread. */
+    /** See {@code RaftNode.rebuildState}; {@code source} is null for any suitable member. From any thread. */
     public synchronized void request(@Nullable NodeId source, CompletableFuture<Long> answer) {
         waiting.removeIf(CompletableFuture::isDone);
         if (waiting.size() >= MAX_WAITING || (isUnderWay && source != null && !source.equals(namedSource))) {
@@ -145,7 +148,7 @@ public final class StateRebuild {
         }
     }
 
-    /** Called before the first entry is applied. */
+    /** Lets the applier request a snapshot instead of replaying entries. Called before the first entry is applied. */
     public void start() {
         applier.onFetch(this::insteadOfReplay);
     }
@@ -168,7 +171,7 @@ public final class StateRebuild {
             namedSource = source;
             execute(() -> {
                 condition.rebuildBegins();
-                inbox.offer(new Input.HostChanged(settings.self())); // wakes a quiet leader, which hands over
+                inbox.offer(new Input.HostChanged(settings.self())); // wakes a quiet leader, to transfer leadership
                 attempt = new Attempt(source == null ? suitableSources() : List.of(source), MAX_SILENT_TIMEOUTS, false);
                 attempt.ask();
             });
@@ -188,7 +191,10 @@ public final class StateRebuild {
         return answers;
     }
 
-    /** Takes the request of another member. From any thread. */
+    /**
+     * Answers another member's request for a snapshot, unless this node cannot or should not supply one now. From any
+     * thread.
+     */
     public void onRequest(NodeId from, Message.RequestState request) {
         if (!condition.now().canSnapshot()
                 || applier.lastApplied() < Math.max(1, request.minIndex())
@@ -203,7 +209,7 @@ public final class StateRebuild {
         }
     }
 
-    /** Takes the answer of another member. From any thread. */
+    /** Handles another member's answer to this node's request for a snapshot. From any thread. */
     public void onOffer(NodeId from, Message.StateOffer offer) {
         execute(() -> {
             if (attempt != null) {
@@ -297,7 +303,10 @@ public final class StateRebuild {
             }
         }
 
-        /** A snapshot is fetched only once the log has reached it, which takes long on a new member. */
+        /**
+         * Whether the commit index has risen since the last offer, but is still below the snapshot. A snapshot is
+         * fetched only once the log has reached it, which takes long on a new member.
+         */
         private boolean isLogApproaching(Snapshot snapshot) {
             long before = committedAtLastOffer;
             committedAtLastOffer = applier.commitIndex();

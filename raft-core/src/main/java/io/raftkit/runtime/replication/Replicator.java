@@ -29,14 +29,14 @@ import java.util.concurrent.TimeUnit;
  * control: at most {@code maxInFlightBytes} are in flight to a follower, and each acknowledgement makes room for more.
  *
  * <p>On a host, all groups also share a limit for each follower. A group with nothing in flight may send at least one
- * entry, so that only its own acknowledgements must wake it.
+ * entry, so it never has to wait for another group's acknowledgements.
  *
  * <p>Recent entries come from the heap. Older ones are read from the store on the bulk loop, and dropped if replication
  * to this follower was restarted meanwhile. All methods run on the raft loop.
  */
 @NodeScope
 public final class Replicator {
-    /** A range of the log, of which the entries up to {@code previous} are sent. */
+    /** A range of the log to replicate. Its entries up to {@code previous} have already been sent. */
     private record Range(Effect.Replicate effect, LogId previous) {
         boolean isDone() {
             return previous.index() >= effect.last().index();
@@ -57,10 +57,10 @@ public final class Replicator {
         long acknowledgedIndex;
         long acknowledgedAt;
 
-        /** Counts restarts: entries that were read for an earlier generation are not sent. */
+        /** Counts calls of {@link #restart}: entries that were read for an earlier generation are not sent. */
         long generation;
 
-        /** The most that the current read from the store may return; 0 if there is none. */
+        /** The most bytes that the current read from the store may return; 0 if there is none. */
         long readingBytes;
 
         final Budget budget;

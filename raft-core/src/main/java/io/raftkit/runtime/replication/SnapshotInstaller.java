@@ -37,7 +37,7 @@ public final class SnapshotInstaller {
     /** The last offer that was refused; null if none was. */
     private volatile Effect.@Nullable FetchSnapshot refused;
 
-    /** The last entry of the snapshot that the state was last told to restore ahead of the log. */
+    /** The last index of the latest snapshot that was passed to {@link Applier#restoreAheadOfLog}. */
     private volatile long restoring;
 
     @Inject

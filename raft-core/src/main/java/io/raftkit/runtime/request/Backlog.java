@@ -16,19 +16,21 @@ import org.jspecify.annotations.Nullable;
 final class Backlog {
     private static final long UNLIMITED = Long.MAX_VALUE;
 
-    /** A shorter turn starts no measurement, because the state machine is then not the bottleneck. */
+    /**
+     * A batch that is served in less time starts no measurement, because the state machine is then not the bottleneck.
+     */
     private static final long MIN_TURN_NANOS = 1_000_000;
 
     private static final int MIN_TURNS = 3;
 
-    /** The minimum capacity, in requests, so that the queue does not run empty between two turns. */
+    /** The minimum capacity, in requests, so that the queue does not run empty between two batches. */
     private static final int MIN_WAITING = 4;
 
     private final long burstNanos;
     private final long overloadNanos;
     private final long firstSampleNanos;
 
-    /** How many more requests may enter until the next turn ends. */
+    /** How many more requests may enter until the next batch has been served. */
     private final AtomicLong room = new AtomicLong(UNLIMITED);
 
     /** The running measurement; null while there is no backlog. */
@@ -42,7 +44,7 @@ final class Backlog {
     private boolean isOverloaded;
     private long refusedAt;
 
-    /** A measurement over consecutive turns. The longest turn is dropped as an outlier, such as a GC pause. */
+    /** A measurement over consecutive batches (turns). The slowest one is dropped as an outlier, such as a GC pause. */
     private static final class Sample {
         long endedAt;
         int turns;
@@ -89,7 +91,7 @@ final class Backlog {
         return new Backlog(nanos, nanos / 2, nanos / 20);
     }
 
-    /** Takes a place for a request, if there is one. From any thread. */
+    /** Whether one more request may enter the queue; if so, it is counted against the limit. From any thread. */
     boolean admits() {
         return room.get() == UNLIMITED || room.getAndUpdate(left -> left == UNLIMITED ? left : left - 1) > 0;
     }
@@ -104,7 +106,10 @@ final class Backlog {
         hasRefused = true;
     }
 
-    /** Records a turn from {@code begun} to {@code now}, which has served some requests and left others waiting. */
+    /**
+     * Records that a batch of {@code count} requests was served from {@code begun} to {@code now}, with {@code waiting}
+     * requests left in the queue, and updates the limit.
+     */
     void served(int count, long waiting, long begun, long now) {
         if (waiting <= 0 || (sample == null && now - begun < MIN_TURN_NANOS)) {
             ended();
@@ -132,7 +137,9 @@ final class Backlog {
                 paceNanos == 0 ? UNLIMITED : Math.max(0, fitting(isOverloaded ? overloadNanos : burstNanos) - waiting));
     }
 
-    /** Records that the queue is empty. The next requests may be of another kind, so the pace is forgotten. */
+    /**
+     * Records that the queue is empty. The next requests may be of another kind, so the time per request is forgotten.
+     */
     void ended() {
         if (sample != null) {
             sample = null;
@@ -142,7 +149,10 @@ final class Backlog {
         }
     }
 
-    /** The number of waiting requests that can be served in time. */
+    /**
+     * The number of waiting requests that can be served within {@link #burstNanos}; unlimited until the time per
+     * request is known.
+     */
     long longestBurst() {
         return paceNanos == 0 ? UNLIMITED : fitting(burstNanos);
     }

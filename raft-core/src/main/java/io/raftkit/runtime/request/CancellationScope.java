@@ -23,7 +23,7 @@ public final class CancellationScope {
         }
     }
 
-    /** The client no longer waits. */
+    /** Records that the client has disconnected, and no longer waits for answers. */
     public void leave() {
         hasLeft = true;
     }

@@ -68,7 +68,9 @@ public final class ClientRequests {
                 command, started -> started.proposals().propose(command, check.ofCommand(command, started)));
     }
 
-    /** Proposes the command of a timer. An overload does not refuse it: only one is in flight. */
+    /**
+     * Proposes the command of a leader's timer. It bypasses load shedding, because only one such command is in flight.
+     */
     public CompletableFuture<Bytes> proposeOfTimer(Bytes command) {
         check.checkLength(command);
         return submitCommand(
@@ -126,7 +128,7 @@ public final class ClientRequests {
                 started -> started.changes().changeMembership(target, expectedIndex, mayForward));
     }
 
-    /** See {@code Administration.transferLeadership}; null for the best voter. */
+    /** See {@code Administration.transferLeadership}; a null {@code target} lets the leader choose a voter. */
     public CompletableFuture<Long> transferLeadership(@Nullable NodeId target, boolean mayForward) {
         return submit(Request.ADMINISTRATION, started -> started.changes().transferLeadership(target, mayForward));
     }
@@ -224,7 +226,10 @@ public final class ClientRequests {
                 started -> serving(started).earlyCommands().submit(payload, hasCommand, () -> request.apply(started)));
     }
 
-    /** Throws if the cluster is superseded. This blocks commands, queries and events, but not snapshots or backups. */
+    /**
+     * Throws if a recovered or restored cluster has replaced this one. This blocks commands, queries and events, but
+     * not snapshots or backups.
+     */
     private StartedNode serving(StartedNode started) {
         if (availability.isSuperseded()) {
             throw availability.notLeader(null);
@@ -280,7 +285,9 @@ public final class ClientRequests {
         return started != null && started.loops().isOwnThread().getAsBoolean();
     }
 
-    /** Lets a session fail the commands that it holds when the node stops, or at once if it has. */
+    /**
+     * Runs {@code action} when the node stops, or at once if it has stopped, so that pending requests can be failed.
+     */
     void onStop(Runnable action) {
         onStop.add(action);
         if (!lifecycle.isRunning()) {

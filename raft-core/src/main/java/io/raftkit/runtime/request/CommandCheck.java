@@ -43,7 +43,7 @@ public final class CommandCheck {
     /**
      * Checks a command without a session.
      *
-     * @return its {@link Proposal#checkedBy}
+     * @return this node's application version, or {@link Proposal#UNCHECKED} if the state machine did not check it
      * @throws InvalidRequestException if it is refused
      */
     int ofCommand(Bytes command, StartedNode node) {
@@ -72,7 +72,10 @@ public final class CommandCheck {
         }
     }
 
-    /** Refuses a prepared command below its feature level, because its entry would stop nodes of earlier releases. */
+    /**
+     * Refuses a {@code PreparedCommand} while the cluster's feature level is below {@link Levels#REVISED_RULES},
+     * because its entry would stop nodes of earlier releases.
+     */
     private void requireTickets(NodeStatus status) {
         int inForce = status.configuration().levels().features();
         if (inForce >= Levels.REVISED_RULES) {

@@ -17,8 +17,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Delays commands while the node's version is about to become active, so that a program may rely on that version from
- * its first command on. {@code ActivationWait} decides when. From any thread.
+ * Delays commands while the node's application version is about to become active, so that a program may rely on that
+ * version from its first command on. {@code ActivationWait} decides when. From any thread.
  */
 @NodeScope
 public final class EarlyCommands {
@@ -70,8 +70,8 @@ public final class EarlyCommands {
     }
 
     /**
-     * Starts to delay commands, in a cluster with several members. Session renewals are not delayed, because the leader
-     * might otherwise expire the sessions.
+     * Starts to delay commands, in a cluster with several members. Session requests without a command, such as
+     * renewals, are not delayed, because the leader might otherwise expire the sessions.
      */
     public synchronized void delayInCluster() {
         isAlone = false;

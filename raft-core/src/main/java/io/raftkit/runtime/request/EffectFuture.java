@@ -4,7 +4,10 @@ import io.raftkit.error.OutcomeUnknownException;
 import io.raftkit.spi.RequestFuture;
 import java.util.function.BooleanSupplier;
 
-/** The future of a command or a change, which cannot be withdrawn: {@code cancel} only ends the wait. */
+/**
+ * The future of a command or of a change of members or leader, which cannot be withdrawn: {@code cancel} only ends the
+ * wait.
+ */
 class EffectFuture<T> extends RequestFuture<T> {
     EffectFuture(BooleanSupplier isOwnThread) {
         super(isOwnThread);

@@ -19,7 +19,10 @@ public class IndexedAnswer extends RequestFuture<Bytes> {
         complete(result);
     }
 
-    /** The answer and its index. Only an answer of {@link ClientRequests} can succeed. */
+    /**
+     * Adds the applied index to a query's result. {@code answer} must be a query future from {@link ClientRequests}, or
+     * one that fails.
+     */
     public static CompletableFuture<Applied> withIndex(CompletableFuture<Bytes> answer) {
         return map(answer, result -> new Applied(((IndexedAnswer) answer).index, result));
     }

@@ -39,7 +39,7 @@ public final class PendingChanges {
     /**
      * A request of this node's administrators.
      *
-     * @param mayForward whether another server may lead, so that the request is forwarded
+     * @param mayForward whether the request is forwarded to the leader if this node does not lead
      */
     private record Pending(Message.Change change, boolean mayForward, CompletableFuture<Long> answer) {}
 
@@ -72,7 +72,7 @@ public final class PendingChanges {
         this.lastNumber = new AtomicLong(loops.raft().nanoTime());
     }
 
-    /** Returns the index of the new configuration. */
+    /** Requests a membership change. The future completes with the log index of the new configuration. */
     CompletableFuture<Long> changeMembership(Configuration target, long expectedIndex, boolean mayForward) {
         int length = target.encode().length();
         if (length > peers.maxPayloadBytes()) {
@@ -82,7 +82,7 @@ public final class PendingChanges {
         return add(new Message.Change(nextId(), target, expectedIndex, null), mayForward);
     }
 
-    /** Hands leadership over to {@code target}, or to the best voter if that is null. */
+    /** Hands leadership over to {@code target}, or to a voter that the leader chooses if that is null. */
     public CompletableFuture<Long> transferLeadership(@Nullable NodeId target, boolean mayForward) {
         return add(new Message.Change(nextId(), null, 0, target), mayForward);
     }

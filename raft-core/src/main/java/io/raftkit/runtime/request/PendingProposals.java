@@ -69,7 +69,7 @@ public final class PendingProposals {
         abstract void complete(long index, Bytes result);
     }
 
-    /** Returns the result alone. */
+    /** A future that completes with the command's result only. */
     static final class Result extends Answer<Bytes> {
         Result(BooleanSupplier isOwnThread) {
             super(isOwnThread);
@@ -81,7 +81,7 @@ public final class PendingProposals {
         }
     }
 
-    /** Returns the result and the index at which the command was applied. */
+    /** A future that completes with the result and the index at which the command was applied. */
     static final class ResultWithIndex extends Answer<Applied> {
         ResultWithIndex(BooleanSupplier isOwnThread) {
             super(isOwnThread);
@@ -139,7 +139,7 @@ public final class PendingProposals {
         }
     }
 
-    /** By index. The raft loop adds, the apply loop removes; guarded by this. */
+    /** The undecided batches, ordered by log index. The raft loop adds, the apply loop removes; guarded by this. */
     private final Deque<Batch> accepted = new ArrayDeque<>();
 
     private final PendingRequests<Request> requests;
@@ -209,7 +209,7 @@ public final class PendingProposals {
         return answer;
     }
 
-    /** Proposes a request about sessions, if possible now. */
+    /** Proposes a session request without awaiting its result. If it is refused at once, that is only logged. */
     public void propose(SessionRequest request) {
         try {
             inbox.offer(open(request.encode(), true, Proposal.UNCHECKED, new Result(isOwnThread)));
@@ -218,7 +218,7 @@ public final class PendingProposals {
         }
     }
 
-    /** Proposes a request of this node itself. */
+    /** Proposes a session request that this node makes itself, not on behalf of a client. */
     public CompletableFuture<Applied> submit(SessionRequest request) {
         return apply(request.encode(), true, Proposal.UNCHECKED);
     }
@@ -252,8 +252,8 @@ public final class PendingProposals {
     }
 
     /**
-     * The check that every proposal passes on its way to the log, whether of this node or forwarded. An entry that the
-     * transport cannot carry would hold up all after it.
+     * Why a proposal is too long. Every proposal is checked on its way to the log, whether local or forwarded. An entry
+     * that the transport cannot carry would hold up all after it.
      *
      * @return null if it fits
      */
@@ -368,7 +368,7 @@ public final class PendingProposals {
      * node cannot tell whether theirs were among them.
      */
     public void skippedTo(long index) {
-        shedder.served(0, 0, 0, 0); // lifts the limit now, because no further entry may be applied
+        shedder.served(0, 0, 0, 0); // lifts the overload limit now, because no further entry may be applied
         removeUpTo(index).forEach(request -> decide(request, Outcome.UNKNOWN, 0, Bytes.EMPTY, null));
     }
 
@@ -438,7 +438,10 @@ public final class PendingProposals {
         }
     }
 
-    /** The error if a session exists although this node's configuration has no sessions: the node is merely behind. */
+    /**
+     * The error for a request of an open session while this node's feature level allows no sessions yet: the node is
+     * merely behind.
+     */
     private static RaftException outdated(@Nullable NodeId leader) {
         return new NotLeaderException(
                 "this node does not know yet that the cluster uses sessions: try again, or ask another node", leader);
@@ -475,7 +478,7 @@ public final class PendingProposals {
         return new OutcomeUnknownException("the command may or may not be committed: " + reason);
     }
 
-    /** The size of the pending requests. From any thread. */
+    /** The estimated heap bytes of the pending commands of this node's clients. From any thread. */
     public long bytes() {
         return requests.bytes();
     }

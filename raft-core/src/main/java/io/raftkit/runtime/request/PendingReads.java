@@ -48,7 +48,10 @@ public final class PendingReads {
 
     private final PendingRequests<ReadBatch> pending;
 
-    /** The batches that accept further reads: none for an index that a client names. Guarded by {@link #pending}. */
+    /**
+     * For each {@link Source} except {@code CLIENT}, the batch that still accepts further reads. Guarded by
+     * {@link #pending}.
+     */
     private final Map<Source, ReadBatch> open = new EnumMap<>(Source.class);
 
     private final NodeSettings settings;
@@ -62,7 +65,7 @@ public final class PendingReads {
     private final Availability availability;
     private final BooleanSupplier isOwnThread;
 
-    /** Used on the apply loop, as are the next two. */
+    /** The reads that wait until an index is applied. Used on the apply loop, as is {@link #lastApplied}. */
     private final ReadsByIndex byIndex;
 
     private long lastApplied;
@@ -102,7 +105,7 @@ public final class PendingReads {
         return read(null, false);
     }
 
-    /** Completes when this node has applied an entry. */
+    /** Completes when this node has applied the entry at {@code index}. */
     public CompletableFuture<Bytes> awaitApplied(long index) {
         return readAt(index, null);
     }
@@ -128,7 +131,8 @@ public final class PendingReads {
 
     /**
      * Answers a batch without a step of the core, if the lease is valid. The lease must be read after the batch is
-     * sealed, so that its index covers every write that was acknowledged before any of the reads began.
+     * closed to further reads, so that its index covers every write that was acknowledged before any of the reads
+     * began.
      */
     private void readByLease(RequestId sealed) {
         ReadLease held = lease;
@@ -169,7 +173,7 @@ public final class PendingReads {
         return asOf != null && raft.clocks().nanosSince(asOf) <= stalenessNanos;
     }
 
-    /** Adds a read to the open batch. Returns a new batch if the read starts one. */
+    /** Adds a read to the open batch of its source and returns null, or starts a new batch with it and returns that. */
     private @Nullable ReadBatch add(Source source, long index, Read read) {
         queue.admit(read);
         synchronized (pending) {
@@ -202,7 +206,10 @@ public final class PendingReads {
         }
     }
 
-    /** Answers reads once the state has applied {@code index}, which the leader has confirmed to be fresh enough. */
+    /**
+     * Continues reads for which the leader has confirmed {@code index}: local reads are answered once it is applied,
+     * and servers that have forwarded reads are sent the index.
+     */
     public void ready(List<RequestId> ids, long index) {
         splitByOrigin(ids).forEach((origin, own) -> {
             if (origin.equals(settings.self())) {
