@@ -87,8 +87,8 @@ public final class Main {
     /**
      * Adds the commands and error handlers to the command line of a program.
      *
-     * @param machines returns an empty state machine for a data directory, if the program knows for certain that its
-     *     log is of that state machine
+     * @param machines returns an empty state machine for a data directory, if the program knows for certain that the
+     *     commands in that directory's log are for that state machine
      */
     public static CommandLine addTo(CommandLine program, Function<Path, Optional<StateMachine>> machines) {
         program.addSubcommand(new StatusCommand())
@@ -130,7 +130,7 @@ public final class Main {
         command.getSubcommands().values().forEach(Main::addHelp);
     }
 
-    /** Reports the message of the parser, which gives the expected form. */
+    /** A converter that turns the parser's exception into a usage error, whose message gives the expected form. */
     private static <T> ITypeConverter<T> parsedBy(Function<String, T> parser) {
         return text -> {
             try {

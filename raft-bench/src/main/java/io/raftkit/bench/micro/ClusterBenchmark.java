@@ -39,7 +39,7 @@ import org.openjdk.jmh.annotations.Warmup;
  * in flight. A write is complete when its command is committed and applied and its future has completed.
  *
  * <p>The mean latency is {@code outstanding / score}. The score of an iteration may include up to {@code outstanding}
- * operations that were in flight when it started. If the leader changes, the benchmark continues with the next one.
+ * operations that were in flight when it started. If the leader changes, the benchmark continues with the new leader.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.Throughput)
@@ -51,7 +51,7 @@ import org.openjdk.jmh.annotations.Warmup;
 @Measurement(iterations = 5, time = 2)
 @SuppressWarnings("NullAway.Init") // JMH calls start()
 public class ClusterBenchmark extends DiskSuite {
-    /** Concurrent writes that give each key a value for the reads. */
+    /** The number of concurrent writes while each key gets an initial value for the reads. */
     private static final int FILLING = 256;
 
     private static final String NO_SERVER = "none";
@@ -83,7 +83,7 @@ public class ClusterBenchmark extends DiskSuite {
     @Param(NO_SERVER)
     public String server = NO_SERVER;
 
-    /** Clients of the servers, each with a connection and a session; 0 sends the operations to the leader's node. */
+    /** Number of clients, each with a connection and a session; with 0, operations go directly to the leader node. */
     @Param("0")
     public int clients;
 
@@ -108,7 +108,7 @@ public class ClusterBenchmark extends DiskSuite {
     private Leadership leadership;
     private LoadGenerator.ClosedLoop loop;
 
-    /** Leader changes that JMH knows of. */
+    /** The number of leader changes already added to JMH's {@link LeaderChanges} counter. */
     private int counted;
 
     @Override

@@ -39,8 +39,8 @@ final class CoreCluster {
     private NodeId leader = MEMBERS.get(0).id();
 
     /**
-     * The entries of the last write. No message needs older ones, because each batch is replicated completely before
-     * the next.
+     * The entries of the last non-empty log write. No message needs older entries, because each batch is replicated
+     * completely before the next.
      */
     private List<LogEntry> written = List.of();
 

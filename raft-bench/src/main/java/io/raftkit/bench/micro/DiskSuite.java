@@ -11,7 +11,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** A suite with data on disk. It closes what it has opened, and deletes the data. */
+/** The base of benchmarks with data on disk. After each JMH trial, it closes their resources and deletes the data. */
 @State(Scope.Benchmark)
 public abstract class DiskSuite {
     static final NodeId SELF = NodeId.of("n1");
@@ -22,16 +22,16 @@ public abstract class DiskSuite {
 
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
-    /** Prepares a trial in an empty directory. */
+    /** Prepares a JMH trial in an empty directory. */
     abstract void prepare(Path directory) throws Exception;
 
-    /** Closes {@code part} at the end of the trial, before those that were opened earlier. */
+    /** Registers {@code part} to be closed after the JMH trial, in reverse order of registration, and returns it. */
     final <T extends AutoCloseable> T closing(T part) {
         opened.push(part);
         return part;
     }
 
-    /** JMH does not call {@link #stop} after a failure, so this method does. */
+    /** Prepares the trial in a new directory. If that fails, calls {@link #stop}, because JMH would not. */
     @Setup
     public void start() throws Exception {
         try {

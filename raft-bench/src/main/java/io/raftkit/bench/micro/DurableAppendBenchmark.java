@@ -9,9 +9,9 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Writes and syncs the same entries in different ways. The difference to {@code file} is the cost of a store in
- * addition to the disk. With {@code -prof gc}, subtract the allocation of {@code file} from that of a store: it is that
- * of the entries, which the same thread creates.
+ * Writes and syncs the same entries in different ways. The target {@code file} is a plain file, so the difference to it
+ * is a log store's overhead. With {@code -prof gc}, subtract the allocation of {@code file} from that of a store: it
+ * comes from creating the entries, which the measured thread does for every target.
  */
 @Fork(1)
 @Warmup(iterations = 2, time = 1)

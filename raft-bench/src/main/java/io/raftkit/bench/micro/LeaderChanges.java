@@ -4,10 +4,10 @@ import org.openjdk.jmh.annotations.AuxCounters;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
-/** Number of elections in an iteration. During an election, a cluster completes nothing. */
+/** Counts the leader changes in a JMH iteration. During an election, a cluster completes nothing. */
 @State(Scope.Thread)
 @AuxCounters(AuxCounters.Type.EVENTS)
 public class LeaderChanges {
-    /** JMH reads and resets it. */
+    /** The count, which JMH reads and resets for each iteration. */
     public long leaderChanges;
 }

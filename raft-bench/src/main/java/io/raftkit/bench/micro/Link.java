@@ -7,7 +7,7 @@ import java.util.concurrent.TimeoutException;
 
 /** A TCP connection on the loopback address that carries copies of one AppendEntries message. */
 public interface Link extends AutoCloseable {
-    /** Limit of each method. Only a broken connection takes this long. */
+    /** How long a call waits for its messages. Only a broken connection takes this long. */
     long TIMEOUT_SECONDS = 60;
 
     /**

@@ -21,8 +21,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * The metric calls of one commit on all three nodes. A single command needs all of them. Commands that are committed
- * together share them, except {@link #answer}.
+ * Measures the calls that record metrics for one commit on all three nodes. A command that is committed alone needs all
+ * these calls. Commands that are committed together share them, except {@link #answer}.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
@@ -45,7 +45,7 @@ public class MetricsBenchmark {
                 node, new PrometheusMeterRegistry(PrometheusConfig.DEFAULT), Tags.of("node", node.value()));
     }
 
-    /** Varies, so that the histograms use different buckets. */
+    /** A made-up duration in nanoseconds. It varies, so that the histograms use different buckets. */
     private long next() {
         nanos = nanos * 31 % 9_999_991;
         return nanos;

@@ -42,7 +42,7 @@ final class NettyLink implements Link {
 
     /** The receiver's work for each message. */
     enum Arrival {
-        /** Discards it. */
+        /** Discards the message. */
         DROPPED {
             @Override
             void take(ByteBuf frame) {
@@ -50,7 +50,7 @@ final class NettyLink implements Link {
             }
         },
 
-        /** Copies it to the heap. */
+        /** Copies the message to the heap. */
         COPIED {
             @Override
             void take(ByteBuf frame) {

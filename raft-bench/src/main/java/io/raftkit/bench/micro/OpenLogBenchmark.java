@@ -33,8 +33,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Opens a log, which reads and verifies every byte of it, unless the node has all entries in its state on disk. The
- * baseline only reads the same files.
+ * Measures opening a log. That reads and verifies every byte, unless the node's state on disk already includes all
+ * entries. The baseline, {@link #read}, only reads the same files.
  *
  * <p>The files are in the page cache, as after a restart of the process alone. To include the disk, drop the page cache
  * while the benchmark runs.
@@ -95,7 +95,7 @@ public class OpenLogBenchmark extends DiskSuite {
         }
     }
 
-    /** Closes the log, which does not count. */
+    /** Closes the log, outside the measured time. */
     @TearDown(Level.Invocation)
     public void close() throws Exception {
         while (!recovered.isEmpty()) {

@@ -19,7 +19,10 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Opens a state on disk, and reads one pair. A new process also needs time to load MapDB's classes. */
+/**
+ * Measures opening a {@link MapDbState} and reading one key-value pair. A new process needs additional time to load
+ * MapDB's classes.
+ */
 @State(Scope.Benchmark)
 @Fork(1)
 @Warmup(iterations = 2)
@@ -30,7 +33,7 @@ import org.openjdk.jmh.annotations.Warmup;
 public class OpenStateBenchmark extends DiskSuite {
     private static final int VALUE_BYTES = 100;
 
-    /** Number of pairs. */
+    /** Number of key-value pairs in the state. */
     @Param({"100000", "10000000"})
     public int pairs;
 

@@ -40,7 +40,10 @@ import org.openjdk.jmh.annotations.Warmup;
 public class RestartBenchmark extends DiskSuite {
     private static final int MAX_CONCURRENT = 1024;
 
-    /** With a longer election timeout, the benchmark would measure mostly that. Without snapshots, the log stays. */
+    /**
+     * With a longer election timeout, the benchmark would mostly measure the wait for the election. Snapshots are off,
+     * so that the log is never compacted.
+     */
     private static final RaftConfig CONFIG = RaftConfig.builder()
             .electionTimeout(Duration.ofMillis(30))
             .heartbeatInterval(Duration.ofMillis(10))
@@ -67,7 +70,10 @@ public class RestartBenchmark extends DiskSuite {
         }
     }
 
-    /** Writes until exactly {@code commands} are applied. Counts before each batch, because one may fail in part. */
+    /**
+     * Writes until exactly {@code commands} are applied. Reads the count before each batch of proposals, because a
+     * batch may fail in part.
+     */
     static void fill(LocalCluster cluster, int commands)
             throws InterruptedException, ExecutionException, TimeoutException {
         while (cluster.ask(RestartBenchmark::applied) < commands) {
@@ -86,7 +92,7 @@ public class RestartBenchmark extends DiskSuite {
         return node.query(Bytes.EMPTY).thenApply(count -> count.asByteBuffer().getLong());
     }
 
-    /** Starts the node, waits for the answer, and stops the node. */
+    /** Starts the node, waits until it answers a linearizable read, and stops the node. */
     @Benchmark
     public long restart() throws Exception {
         try (LocalCluster cluster = startNode()) {

@@ -60,7 +60,7 @@ public class TransportBenchmark extends DiskSuite {
         /** Number of messages. */
         public long messages;
 
-        /** Their size in millions of bytes. */
+        /** The total size of the messages in millions of bytes. */
         public double megabytes;
     }
 

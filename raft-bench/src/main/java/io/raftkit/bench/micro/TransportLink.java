@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 
-/** Sends messages from one {@link Transport} to another, through all that a node's messages pass. */
+/** Sends messages from one {@link Transport} to another, on the same code path as a node's messages. */
 final class TransportLink implements Link {
     private static final NodeId N1 = NodeId.of("n1");
     private static final NodeId N2 = NodeId.of("n2");
@@ -34,8 +34,8 @@ final class TransportLink implements Link {
     private static final long PARK_NANOS = 20_000;
 
     /**
-     * How often the receiver publishes its progress while a window arrives. Publishing each message would make both
-     * threads contend for a cache line.
+     * How often the receiver updates the shared count of arrived messages per send window. An update for each message
+     * would make both threads contend for a cache line.
      */
     private static final int UPDATES_PER_WINDOW = 16;
 

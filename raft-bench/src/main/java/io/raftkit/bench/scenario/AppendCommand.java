@@ -16,8 +16,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /**
- * Writes the same batches to each {@link AppendTarget} in turns, so that other work on the machine affects all of them.
- * Prints medians: the time of a write, and the speed relative to the plain file's write of the same round.
+ * Writes the same batches to each {@link AppendTarget} in alternation, so that other work on the machine affects all of
+ * them. Prints medians: the time of a write, and the speed relative to the plain file's write of the same round.
  */
 @Command(name = "append", description = "Measures durable appends of log stores beside a plain file, in turns.")
 public final class AppendCommand implements Callable<Integer> {

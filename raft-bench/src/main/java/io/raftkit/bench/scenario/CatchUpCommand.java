@@ -23,8 +23,8 @@ import picocli.CommandLine.Parameters;
 
 /**
  * Measures the latency of writes to three nodes with a large state on disk, while a fourth node with empty directories
- * catches up. The writes have a fixed rate and are timed from when they should have started. Most go to
- * one of {@value #HOT_PAIRS} pairs. One in {@value #WRITES_PER_COLD} goes to any, which takes up to four reads from the
+ * catches up. The writes have a fixed rate and are timed from when they should have started. Most go to one of
+ * {@value #HOT_PAIRS} hot keys. One in {@value #WRITES_PER_COLD} goes to any key, which takes up to four reads from the
  * disk at each node: with many of those, the shared disk has no capacity left for catching up.
  */
 @Command(
@@ -128,7 +128,7 @@ public final class CatchUpCommand implements Callable<Integer> {
         };
     }
 
-    /** Returns the new node. */
+    /** Prints the write latency before, while and after a new node catches up, and returns that node. */
     private RaftNode measure() throws Exception {
         due = System.nanoTime();
         writeFor("warm-up");

@@ -18,9 +18,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /**
- * Measures writes with {@code compareReplicas}, relative to writes without it. Two clusters take short turns, because
- * the difference is smaller than the changes of a machine's speed. They are started several times in both orders,
- * because two equal clusters differ too.
+ * Measures write throughput with the setting {@code compareReplicas}, relative to that without it. Two clusters are
+ * measured alternately for short periods, because the difference is smaller than the changes of a machine's speed. They
+ * are started several times in both orders, because two equal clusters differ too.
  */
 @Command(name = "checksums", description = "Measures writes with compareReplicas, relative to writes without it.")
 public final class ChecksumsCommand implements Callable<Integer> {

@@ -29,9 +29,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /**
- * Measures snapshots of a bank with a declared state, on a node that goes on with deposits to random accounts. The
- * first snapshot shows the pause. The second shows the heap, because the full collections for that stop all threads.
- * The log is in memory, so that no sync counts as a pause.
+ * Measures snapshots of a bank with a declared state ({@link DeclaredStateMachine}), on a node that goes on with
+ * deposits to random accounts. The first snapshot measures how long commands pause. Heap growth is measured in a second
+ * one, because that takes full garbage collections, which stop all threads. The log is in memory, so that no sync
+ * counts as a pause.
  */
 @Command(name = "declared-state", description = "Measures the pause and the heap for a snapshot of a large bank.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields

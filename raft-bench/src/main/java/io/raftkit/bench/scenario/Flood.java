@@ -10,17 +10,20 @@ import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
-/** Requests at a fixed rate. Unlike a {@code LoadGenerator}, it counts failures as results, and never holds back. */
+/**
+ * Sends requests at a fixed rate. Unlike a {@code LoadGenerator}, it counts failures as results, and does not limit the
+ * requests in flight.
+ */
 final class Flood {
     final LongAdder answered = new LongAdder();
     final LongAdder failed = new LongAdder();
 
-    /** The milliseconds until each refusal. */
+    /** For each request refused with an {@link OverloadedException}, the milliseconds from sending to refusal. */
     final Histogram refusals = new ConcurrentHistogram(TimeUnit.HOURS.toMillis(1), 2);
 
     private long sent;
 
-    /** Returns the rate that this thread has reached. */
+    /** Sends requests for the given time, and returns how many it actually sent per second. */
     double run(Supplier<CompletableFuture<?>> request, double perSecond, int seconds) {
         long begun = System.nanoTime();
         for (long now = begun; now - begun < TimeUnit.SECONDS.toNanos(seconds); now = System.nanoTime()) {

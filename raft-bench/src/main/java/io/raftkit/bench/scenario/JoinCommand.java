@@ -23,9 +23,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /**
- * Measures how long a new member needs for a state in RocksDB, with the default settings: from its start with empty
- * directories until it has applied the whole log. In turns, the leader's table files are copied over a socket and
- * synced. The leader takes a new snapshot in each round, when the member asks to join.
+ * Measures how long a new member needs to catch up with a state in RocksDB, with the default settings: from its start
+ * with empty directories until it has applied the whole log. As a baseline in each round, the leader's SST files are
+ * copied over a socket and synced. The leader takes a new snapshot in each round, when the member asks to join.
  */
 @Command(name = "join", description = "Compares the start of a new member on RocksDB with a copy of the files.")
 public final class JoinCommand implements Callable<Integer> {
@@ -60,7 +60,7 @@ public final class JoinCommand implements Callable<Integer> {
 
     private final SnapshotTraffic traffic = new SnapshotTraffic();
 
-    /** What this process has used, with both ends of the transfer. */
+    /** Elapsed time, processor time and disk writes of this process, which runs both ends of the transfer. */
     private record Cost(double seconds, double cpuSeconds, long writtenMib) {
         static Cost now() throws IOException {
             Duration cpu = ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
@@ -133,7 +133,7 @@ public final class JoinCommand implements Callable<Integer> {
         }
     }
 
-    /** Waits until compactions have ended, and returns the table files. */
+    /** Waits until RocksDB's SST files are the same for two seconds, so compactions seem over, and returns them. */
     private static List<Path> settledTables(Path state) throws IOException, InterruptedException {
         List<Path> tables = List.of();
         for (List<Path> before = null; !tables.equals(before); ) {

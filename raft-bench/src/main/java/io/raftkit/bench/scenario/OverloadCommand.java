@@ -27,8 +27,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * Measures a cluster whose state machine is busy. Each part has a new cluster with TCP and disk. The capacity is the
- * rate of a closed loop. Reads and writes take time in the state machine, so that one process can offer ten times that.
+ * Measures a cluster whose state machine is busy. Each {@link Part} runs on a new cluster with TCP and disk. The
+ * capacity is the throughput with a fixed number of requests in flight. Reads and writes sleep in the state machine, so
+ * that one process can offer ten times the capacity.
  */
 @Command(name = "overload", description = "Measures writes beside a slow query, and ten times the load that fits.")
 public final class OverloadCommand implements Callable<Integer> {

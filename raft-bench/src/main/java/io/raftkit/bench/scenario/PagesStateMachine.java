@@ -15,7 +15,7 @@ import java.util.SplittableRandom;
 import java.util.zip.CRC32C;
 
 /**
- * A large state outside the heap, in pages. After a capture, each page is copied before it is first written.
+ * A large state outside the heap, in pages. After {@link #capture}, each page is copied before it is first written.
  *
  * <p>The length of a command selects its effect: 8 bytes write a number into one page, 16 bytes add pages with
  * pseudo-random content, and longer commands do nothing.
@@ -25,7 +25,7 @@ final class PagesStateMachine implements StateMachine {
 
     private List<ByteBuffer> pages = new ArrayList<>();
 
-    /** For each page, whether it can be written without a copy because no capture has it. */
+    /** For each page, whether it can be written without a copy because no {@link #capture} shares it. */
     private List<Boolean> isWritable = new ArrayList<>();
 
     /** A command that adds {@code count} pages, filled with random numbers from {@code seed}. */
@@ -39,7 +39,7 @@ final class PagesStateMachine implements StateMachine {
         return Bytes.wrap(new byte[Math.max(bytes, 2 * Long.BYTES + 1)]);
     }
 
-    /** A command that writes {@code number} into a page that depends on it. */
+    /** A command that writes {@code number} into the page that a hash of the number selects. */
     static Bytes write(long number) {
         return Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(number).array());
     }

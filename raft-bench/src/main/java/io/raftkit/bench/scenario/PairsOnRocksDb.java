@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Pairs of 1 KiB whose keys are the numbers from 0 on. A command consists of a first key, and the values for that key
- * and the following ones.
+ * A state machine with key-value pairs of about 1 KiB, whose keys are the numbers from 0 on. A command consists of a
+ * first key, and the values for that key and the following ones.
  */
 final class PairsOnRocksDb extends RocksDbStateMachine {
     static final int PAIRS_PER_MIB = 1024;
@@ -28,7 +28,7 @@ final class PairsOnRocksDb extends RocksDbStateMachine {
         return new PairsOnRocksDb(directory);
     }
 
-    /** The command that gives one MiB of the state random values. */
+    /** The command that writes random values to MiB number {@code part} of the state. */
     static Bytes put(int part) {
         byte[] command = new byte[Long.BYTES + PAIRS_PER_MIB * VALUE_BYTES];
         ThreadLocalRandom.current().nextBytes(command);

@@ -3,7 +3,7 @@ package io.raftkit.bench.scenario;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Converts an argument that counts something. */
+/** Parses a command-line argument as a whole number from 1 to 999999999. */
 final class Positive implements ITypeConverter<Integer> {
     @Override
     public Integer convert(String text) {

@@ -14,8 +14,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /**
- * Measures writes through a session and through a client, relative to {@code propose}. They take short turns on one
- * cluster, because the differences are smaller than the changes of a machine's speed between two runs.
+ * Measures write throughput through a {@code Session} and through a {@code RaftClient}, relative to
+ * {@code RaftNode.propose}. They are measured alternately for short periods on one cluster, because the differences are
+ * smaller than the changes of a machine's speed between two runs.
  */
 @Command(name = "sessions", description = "Measures writes through a session and a client, relative to propose.")
 public final class SessionsCommand implements Callable<Integer> {

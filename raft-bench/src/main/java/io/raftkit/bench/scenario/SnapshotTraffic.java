@@ -9,14 +9,14 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Counts what the nodes of a cluster send and receive of snapshots. */
+/** Counts the snapshot bytes that the nodes of a cluster send and receive. */
 final class SnapshotTraffic {
     private final AtomicLong sent = new AtomicLong();
     private volatile long received;
     private volatile long receivingSince;
     private volatile @Nullable NodeId sender;
 
-    /** Gives a node its settings, and a listener that counts. */
+    /** Gives a node its settings, and a listener that counts its snapshot bytes. */
     void watch(NodeId id, RaftNodeBuilder node, RaftConfig config) {
         node.config(config).listener(new NodeListener() {
             @Override
@@ -39,7 +39,7 @@ final class SnapshotTraffic {
         received = 0;
     }
 
-    /** When the first piece arrived after {@link #reset}, a time of {@link System#nanoTime}. */
+    /** When the first snapshot chunk arrived after {@link #reset}, a time of {@link System#nanoTime}. */
     long receivingSince() {
         return receivingSince;
     }
@@ -52,7 +52,7 @@ final class SnapshotTraffic {
         return sent.get();
     }
 
-    /** The node that has sent the latest piece. */
+    /** The node that has sent the latest snapshot chunk. */
     NodeId sender() {
         return Objects.requireNonNull(sender, "no node has sent a snapshot");
     }

@@ -50,7 +50,7 @@ public final class SnapshotUnderLoadCommand implements Callable<Integer> {
     /** Few enough to be applied in a fraction of an election timeout. */
     private static final long PAGES_PER_COMMAND = 8;
 
-    /** Size of the commands after those that create the state, see {@link #fill}. */
+    /** Total size of the no-op commands that follow those that create the state, see {@link #fill}. */
     private static final long PADDING_BYTES = 160L << 20;
 
     private static final int PADDING_COMMAND_BYTES = 1 << 19;
@@ -143,8 +143,8 @@ public final class SnapshotUnderLoadCommand implements Callable<Integer> {
     /**
      * Measures the clients before and during the snapshot, and returns the new node.
      *
-     * <p>The heap also grows by the index of the log, which is not compacted meanwhile. Its size per commit is measured
-     * before the snapshot, and subtracted from the growth.
+     * <p>The heap also grows by the log store's in-memory index, because the log is not compacted meanwhile. That
+     * index's size per commit is measured before the snapshot, and subtracted from the growth.
      */
     private RaftNode measureLoad() throws Exception {
         LoadGenerator load = new LoadGenerator.ClosedLoop(cluster.writes(PagesStateMachine::write), CLIENTS);
@@ -208,7 +208,7 @@ public final class SnapshotUnderLoadCommand implements Callable<Integer> {
         return taken.get(0);
     }
 
-    /** Measures transfers and file copies in turns, because the speed of a disk changes over time. */
+    /** Measures snapshot transfers and file copies alternately, because the speed of a disk changes over time. */
     private void measureTransfers(Path scratch) throws Exception {
         Snapshot taken = snapshotOnEachMember();
         double[] ratios = new double[trial.choose(TRANSFERS, 1)];
@@ -234,7 +234,7 @@ public final class SnapshotUnderLoadCommand implements Callable<Integer> {
         return (System.nanoTime() - since) / NANOS;
     }
 
-    /** Returns whether all nodes have the same state afterwards. */
+    /** Interrupts a snapshot transfer repeatedly, and returns whether all nodes have the same state afterwards. */
     private boolean measureInterruptedTransfer() throws Exception {
         Snapshot taken = snapshotOnEachMember();
         traffic.reset();

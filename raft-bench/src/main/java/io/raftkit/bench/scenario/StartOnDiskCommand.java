@@ -17,8 +17,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /**
- * Measures the start of a node with its state on disk, in a new process. The first run fills a directory with pairs and
- * commands, and ends as if it was killed. Each later run starts the node there and prints the time until a local read.
+ * Measures the start of a node with its state on disk, in a new process. The first run fills a directory with a state
+ * of key-value pairs and a log of commands, and ends as if it was killed. Each later run starts the node there and
+ * prints the time until a local read.
  */
 @Command(name = "start-on-disk", description = "Measures the start of a node with a large state on disk.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields

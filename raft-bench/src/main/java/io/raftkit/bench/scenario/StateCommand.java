@@ -27,8 +27,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /**
- * Measures 64 concurrent writes to a large state on disk, relative to one on the heap. Two clusters of three nodes take
- * turns.
+ * Measures 64 concurrent writes to a large state on disk, relative to one on the heap. Two clusters of three nodes are
+ * measured alternately.
  */
 @Command(name = "state", description = "Measures writes to a state on disk, relative to one on the heap.")
 public final class StateCommand implements Callable<Integer> {
@@ -37,8 +37,8 @@ public final class StateCommand implements Callable<Integer> {
     private static final int ROUNDS = 3;
 
     /**
-     * The pause after a turn. It lets the state on disk commit its last changes, which would otherwise slow down the
-     * other cluster.
+     * The pause after each measurement of the state on disk. It lets that state commit its last changes, which would
+     * otherwise slow down the other cluster.
      */
     private static final int COMMIT_SECONDS = 5;
 
@@ -106,7 +106,7 @@ public final class StateCommand implements Callable<Integer> {
                 Turns.quantile(ratios, 1));
     }
 
-    /** The turn lasts until all nodes have applied its writes. */
+    /** Measures writes per second. The measured time lasts until all nodes have applied the writes. */
     private double perSecond(LocalCluster cluster, LongSupplier keys, int restSeconds) throws Exception {
         LoadGenerator load = new LoadGenerator.ClosedLoop(
                 cluster.writes(number -> PairsOnDisk.put(keys.getAsLong(), VALUE_BYTES)), CONCURRENT);
@@ -119,7 +119,7 @@ public final class StateCommand implements Callable<Integer> {
         return rate;
     }
 
-    /** The commands of {@link PairsOnDisk} in a hash map, without snapshots. */
+    /** Applies the commands of {@link PairsOnDisk} to a hash map. Does not support snapshots. */
     private static final class PairsOnHeap implements StateMachine {
         private final Map<Long, byte[]> pairs = new HashMap<>();
 

@@ -14,9 +14,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /**
- * Measures AppendEntries messages with Netty alone and with RaftKit's transport in turns, so that other work on the
+ * Measures AppendEntries messages with Netty alone and with RaftKit's transport alternately, so that other work on the
  * machine affects both. Prints medians over the rounds: rates, processor time of the process per message, and the ratio
- * to {@code raw} in the same round.
+ * to {@code raw} (Netty alone) in the same round.
  */
 @Command(name = "transport", description = "Measures the transport beside Netty alone, in turns.")
 public final class TransportCommand implements Callable<Integer> {

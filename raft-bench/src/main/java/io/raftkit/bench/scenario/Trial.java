@@ -9,7 +9,7 @@ final class Trial {
             description = "Shortens warm-up and fixed rounds, for a trial. The results mean nothing.")
     private boolean isBrief;
 
-    /** The amount for a measurement, or that for a trial. */
+    /** Returns {@code brief} with {@code --brief}, otherwise {@code measured}. */
     int choose(int measured, int brief) {
         return isBrief ? brief : measured;
     }

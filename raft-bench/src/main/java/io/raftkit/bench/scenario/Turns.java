@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.concurrent.Callable;
 
 /**
- * Results of alternatives that were measured in turns, so that changes of the machine's speed affect all of them.
+ * Results of alternatives that were each measured once per round, so that changes of the machine's speed affect all of
+ * them.
  *
  * @param results for each alternative, its result in each round
  */
@@ -26,7 +27,10 @@ record Turns(List<double[]> results) {
         return new Turns(results);
     }
 
-    /** An alternative whose result is the requests a second in one turn of a closed loop. */
+    /**
+     * A measurement that keeps {@code concurrent} requests in flight for {@code millis}, and returns the completed
+     * requests a second.
+     */
     static Callable<Double> closedLoop(Leadership leadership, int concurrent, long millis) {
         LoadGenerator load = new LoadGenerator.ClosedLoop(leadership, concurrent);
         return () -> {

@@ -105,7 +105,10 @@ final class ExportCommand implements Callable<Integer> {
         return export(newest.get());
     }
 
-    /** Tolerates an unreadable log or a gap, because an export may be the last way to save the data. */
+    /**
+     * Copies a snapshot file. Tolerates an unreadable log, or entries missing between the snapshot and the log, because
+     * an export may be the last way to save the data.
+     */
     private int export(Path snapshot) throws IOException {
         List<String> notes = new ArrayList<>();
         StoreDescription.Log log = null;

@@ -26,7 +26,7 @@ final class GroupBackups {
 
     private GroupBackups() {}
 
-    /** Returns the exit code, or fails with the groups that were not saved. */
+    /** Saves each group and returns exit code 0. Throws if any group was not saved, or may have been missed. */
     static int save(Cluster cluster, LostHosts lost, Path directory) throws IOException {
         if (cluster.hasGroup()) {
             throw new IOException("name either --group or --all-groups");

@@ -28,7 +28,10 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A read-only view of a stopped node or replica: its log, and the states from which that log can be replayed. */
+/**
+ * A read-only view of the files of a stopped node, or of one group on a stopped host: its log, and the states from
+ * which that log can be replayed.
+ */
 final class History {
     /**
      * A state from which entries can be applied.
@@ -75,7 +78,7 @@ final class History {
         return entries;
     }
 
-    /** Whether a path is within the files that are read. */
+    /** Whether a path is inside the log, groups, snapshots or state directory that this object reads. */
     boolean contains(Path path) {
         return Stream.of(data.resolve("log"), data.resolve("groups"), snapshots, state)
                 .anyMatch(store -> path.toAbsolutePath()
@@ -87,7 +90,8 @@ final class History {
      * Finds a snapshot or state at or before the rewind point; empty if the log is replayed from its first entry.
      *
      * @param backup a file to use instead of the server's own snapshots
-     * @throws BadInputException with the earliest entry that can be reached, if there is no such state
+     * @throws BadInputException if there is no such state; the message names the earliest entry to which a rewind is
+     *     possible, if any
      */
     Optional<Start> startFor(RewindPoint cut, @Nullable Path backup) throws IOException {
         Start earliest = null;
@@ -129,8 +133,8 @@ final class History {
     }
 
     /**
-     * Fails unless a node could start from the stores up to this entry. Tolerates corrupt snapshots, because
-     * {@link #startFor} has skipped them.
+     * Fails unless a node could start from the stored files, ignoring snapshots after entry {@code index}. Tolerates
+     * corrupt snapshots, because {@link #startFor} has skipped them.
      */
     private void requireUsable(long index, StoreDescription.State onDisk) throws IOException {
         stored.assessUpTo(index, onDisk).tolerateOnly(Finding.CORRUPT);
@@ -160,7 +164,10 @@ final class History {
         return start;
     }
 
-    /** Opens a copy, because opening a state writes to its files. */
+    /**
+     * The state on disk as a {@link Start}; null if there is none, or the log does not continue it. Opens a copy,
+     * because opening a state writes to its files.
+     */
     private @Nullable Start stateOnDisk() throws IOException {
         if (!PositionOnly.existsIn(state)) {
             return null;

@@ -11,7 +11,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 
-/** A state on disk without its state machine. A recovery reads only the position that the node has stored in it. */
+/**
+ * A state on disk, opened without the application's state machine. A recovery can only verify it, and read the
+ * {@link #position} that the node has stored in it.
+ */
 final class PositionOnly implements DurableStateMachine, Verifiable, AutoCloseable {
     private final Supplier<Bytes> position;
     private final Verifier verifier;

@@ -31,7 +31,7 @@ final class ProgressBar {
         this.shown = start - UPDATE_NANOS;
     }
 
-    /** A bar on standard error, if that is a terminal. */
+    /** A bar on standard error. It prints nothing unless picocli detects an ANSI terminal. */
     static ProgressBar onTerminal(long totalBytes) {
         return new ProgressBar(Ansi.AUTO.enabled() ? System.err : null, System::nanoTime, totalBytes);
     }

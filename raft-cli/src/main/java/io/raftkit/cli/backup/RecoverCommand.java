@@ -32,7 +32,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Creates a new cluster from the most complete survivor after the majority is lost. */
+/** Creates a new cluster from the most up-to-date surviving server after the majority is lost. */
 @Command(
         name = "recover",
         description = {
@@ -147,7 +147,10 @@ public final class RecoverCommand implements Callable<Integer> {
                 .put("snapshotIndex", found.snapshot().index());
     }
 
-    /** Opens the directories. Skips those that are too corrupt to open, and fails only if none can be opened. */
+    /**
+     * Opens the {@code --data} directories, and adds them to {@code survivors}. Skips those that are too corrupt to
+     * open, and fails only if none can be opened.
+     */
     private void openInto(List<StoppedServer> survivors) throws IOException {
         for (int i = 0; i < directories.size(); i++) {
             Path path = directories.get(i);

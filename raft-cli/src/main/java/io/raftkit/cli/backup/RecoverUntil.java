@@ -53,7 +53,7 @@ final class RecoverUntil {
             description = "With --until: a backup to start from, if no snapshot of the server is old enough.")
     private @Nullable Path backup;
 
-    /** The options that all recoveries have. */
+    /** The options of {@code recover} that also apply with {@code --until}. */
     record Source(
             Path data,
             @Nullable GroupId group,

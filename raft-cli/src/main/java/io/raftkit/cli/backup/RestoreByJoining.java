@@ -20,7 +20,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Restores groups if some host is older than 0.4.0, and so can neither run job steps nor tell a group's origin. */
+/**
+ * Restores groups if some host is older than 0.4.0, and so can neither run the steps of a {@code Job} nor tell from
+ * which backup a group came. Uploads each backup to one member, which the other members then join.
+ */
 final class RestoreByJoining {
     /** The batch size: after uploading this many groups, the command waits until their members have joined. */
     private static final int GROUPS_AT_A_TIME = 50;
@@ -59,8 +62,8 @@ final class RestoreByJoining {
     }
 
     /**
-     * Checks all files, names and hosts before anything is changed. Adds existing groups that look partly restored to
-     * {@code incomplete}.
+     * Checks all files, names and hosts before anything is changed. For each existing group that looks partly restored,
+     * adds a message to {@code incomplete}.
      */
     private List<Plan> plans(Map<GroupId, Path> files, Deployment deployment, List<String> incomplete)
             throws IOException {
@@ -86,7 +89,10 @@ final class RestoreByJoining {
         return plans;
     }
 
-    /** An interruption may leave a group without data or with too few members, which must not pass as restored. */
+    /**
+     * Describes what an existing group lacks, if an interrupted restore may have left it without data or with too few
+     * members; otherwise empty.
+     */
     private static Optional<String> incompleteness(SurveyedGroup group, List<NodeId> planned) {
         if (group.members().isEmpty()) {
             return Optional.of("group " + group.name() + " is empty or does not run: remove it, or start it");

@@ -63,7 +63,7 @@ final class RewindPoint {
         return Optional.ofNullable(firstLost);
     }
 
-    /** The latest configuration in the whole log. */
+    /** The latest configuration among all added entries, including the discarded ones. */
     Optional<Configuration> configuration() {
         return Optional.ofNullable(configuration);
     }

@@ -4,7 +4,10 @@ import io.raftkit.server.setup.BadInputException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Recognizes a {@code RocksDbState} and its library, which is too large to be part of the runnable jars. */
+/**
+ * Detects the directory of a {@code RocksDbState}, and checks for the RocksDB library, which is too large to be part of
+ * the runnable jars.
+ */
 public final class RocksDbStates {
     private static final String ARTIFACT = "org.rocksdb:rocksdbjni:11.8.1";
 
@@ -18,8 +21,8 @@ public final class RocksDbStates {
     /**
      * Checks that RocksDB is on the class path.
      *
-     * @param user what needs it, as the subject of a sentence
-     * @throws BadInputException with the way to add it
+     * @param user what needs RocksDB, as the subject of the error message
+     * @throws BadInputException if RocksDB is missing; the message says how to add it
      */
     public static void requireLibrary(String user) {
         if (RocksDbStates.class.getClassLoader().getResource("org/rocksdb/RocksDB.class") == null) {

@@ -29,7 +29,8 @@ public final class SnapshotCommand {
     private SnapshotCommand() {}
 
     /**
-     * Creates the command. If there is no snapshot, {@code export} replays the log into one of these state machines.
+     * Creates the command. If there is no snapshot, {@code export} replays the log into the state machine that
+     * {@code machines} returns for the data directory.
      */
     public static CommandLine with(Function<Path, Optional<StateMachine>> machines) {
         return new CommandLine(new SnapshotCommand())

@@ -20,7 +20,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The common part of the snapshot commands: a progress bar while a file is processed, then one line of result. */
+/**
+ * The common part of the snapshot commands: a progress bar while a file is processed, then the result as text or JSON.
+ */
 final class SnapshotWork {
     @Option(names = "--json", description = "Print JSON for scripts.")
     private boolean isJson;
@@ -45,7 +47,7 @@ final class SnapshotWork {
         }
     }
 
-    /** Checks the name of a file to write, before any work is done for it. */
+    /** Fails if the file to write already exists, or its directory does not. */
     static void requireNew(Path file) throws IOException {
         if (Files.exists(file)) {
             throw new IOException(file + " exists: name a new file");

@@ -19,7 +19,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One group in the directory of a host that does not run. The host's log is locked meanwhile. */
+/** One group in the directory of a host that does not run. The host's log is locked until this object is closed. */
 final class StoppedReplica implements StoppedServer.Stores {
     private static final int UUID_CHARACTERS = 36;
 
@@ -110,8 +110,9 @@ final class StoppedReplica implements StoppedServer.Stores {
     }
 
     /**
-     * Moves the replica's files aside, but deletes its entries, because the shared log cannot set entries aside. The
-     * recovered replica has every committed entry among them.
+     * Moves the replica's snapshots and state to a {@code before-recovery-} directory. Deletes its log entries, because
+     * they cannot be moved out of the log that the host's groups share. The recovered replica has every committed entry
+     * among them.
      */
     @Override
     public Path setAside(String name) throws IOException {

@@ -21,7 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** The locked directory of a server that does not run, opened without its state machine. */
+/** The locked data directory of a stopped server, opened without the application's state machine. */
 record StoppedServer(Path path, Stores directory, @Nullable PositionOnly state, Survivor survivor)
         implements AutoCloseable {
     /** Where a standalone node, or one group of a host, keeps its data. */

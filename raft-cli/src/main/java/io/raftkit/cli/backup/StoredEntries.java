@@ -28,7 +28,10 @@ public final class StoredEntries {
     private final GroupId group;
     private final LogReport report;
 
-    /** Maps the sequence number of each truncating batch to the last index that it keeps. The values ascend too. */
+    /**
+     * Maps the sequence number of each truncating batch to the last index that it keeps. The values ascend with the
+     * keys, because a truncation replaces earlier ones that keep at least as much.
+     */
     private final NavigableMap<Long, Long> truncations = new TreeMap<>();
 
     private final NavigableMap<Long, LogEntry> configurations = new TreeMap<>();

@@ -25,14 +25,17 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** Describes the files beside a log to {@link StoreAssessment}, without locks or changes: the server may be running. */
+/**
+ * Describes a node's snapshots and state on disk to {@link StoreAssessment}, without locks or changes: the server may
+ * be running.
+ */
 public final class StoredFiles {
 
     private final Path snapshots;
     private final StoreDescription.@Nullable Log log;
     private final Map<Path, String> corrupt = new LinkedHashMap<>();
 
-    /** {@code log} is null if there is no readable log; the snapshots may then have any owner. */
+    /** {@code log} is null if there is no readable log; the snapshots may then belong to any node. */
     public StoredFiles(Path snapshots, StoreDescription.@Nullable Log log) {
         this.snapshots = snapshots;
         this.log = log;

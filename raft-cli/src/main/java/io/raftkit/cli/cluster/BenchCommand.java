@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Measures writes through a server. */
+/** Measures the throughput and latency of key-value writes through a server's HTTP port. */
 @Command(
         name = "bench",
         description = {

@@ -39,7 +39,7 @@ final class ClientAccess implements ClusterAccess {
     private final List<Endpoint> listed;
     private final RaftClient client;
 
-    /** Null for standalone nodes, and for the group {@code default} if no group is named. */
+    /** The client of the group that {@code --group} names; null without that option. */
     private final @Nullable GroupClient group;
 
     private final RemoteAdministration administration;
@@ -55,7 +55,10 @@ final class ClientAccess implements ClusterAccess {
         return group == null ? client.servers() : group.servers();
     }
 
-    /** The first listed server; for a group, the first that is a member, or any member if none is listed. */
+    /**
+     * The first server that {@code --client} lists with an id. With {@code --group}, or if none is listed, the first
+     * server that the client knows after a status request.
+     */
     private NodeId first() throws IOException {
         if (group == null && !listed.isEmpty()) {
             return listed.get(0).id();
@@ -148,8 +151,8 @@ final class ClientAccess implements ClusterAccess {
     }
 
     /**
-     * Probes a listed non-member, which is shown only if it belongs to another cluster. The timeout is short, because
-     * the server may be gone permanently.
+     * Asks a server that {@code --client} lists, but that is not a member. It is shown only if it belongs to another
+     * cluster. The timeout is short, because the server may be gone permanently.
      */
     private CompletableFuture<ServerView> viewIfForeign(NodeId id) {
         ServerView former = ServerView.silent("no answer");

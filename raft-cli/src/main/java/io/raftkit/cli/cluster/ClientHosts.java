@@ -66,7 +66,7 @@ final class ClientHosts implements HostsAccess {
         return last == null ? survey() : last;
     }
 
-    /** The host with its Raft address. Fails if the host did not answer the survey. */
+    /** The host with its Raft address. Fails if the host did not answer the latest {@link #survey}. */
     private Endpoint running(NodeId id) throws IOException {
         return HostPreconditions.answering(known(), id).endpoint();
     }
@@ -116,7 +116,7 @@ final class ClientHosts implements HostsAccess {
                 .thenCompose(groups -> groups.create(group, members)));
     }
 
-    /** The hosts that have answered this command. */
+    /** Presents the hosts that answered a {@link Survey} to {@link WholeGroups}, which creates and removes groups. */
     private record Reported(Survey survey, RemoteHosts hosts) implements WholeGroups.Hosts {
         @Override
         public Set<NodeId> known() {

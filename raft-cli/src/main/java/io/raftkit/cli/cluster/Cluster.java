@@ -40,7 +40,7 @@ public final class Cluster extends ServerOptions {
         return usesClientPorts() ? new ClientAccess(clientOfGroup(), clientPorts(), group) : http();
     }
 
-    /** Creates a {@link #client}. Fails if several clusters have the group's name. */
+    /** Creates a {@link #client}. Fails if several clusters have the name that {@code --group} gives. */
     RaftClient clientOfGroup() throws IOException {
         requireOneGroup();
         return client();

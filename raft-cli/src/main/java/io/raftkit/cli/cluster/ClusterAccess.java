@@ -32,12 +32,15 @@ public interface ClusterAccess extends AutoCloseable {
     /** Re-adds a member that has lost its data. Returns false if the change has not completed yet. */
     boolean readmit(NodeId id) throws IOException;
 
-    /** Starts or rejoins the rebuild of a member's state, waits briefly, and returns whether it is complete. */
+    /**
+     * Starts to replace a member's state with another member's snapshot, unless that is in progress already. Waits
+     * briefly, and returns whether the rebuild is complete.
+     */
     boolean rebuildState(NodeId id, @Nullable NodeId source) throws IOException;
 
     void acceptState(NodeId id) throws IOException;
 
-    /** Confirms an application version, and returns when it is active. */
+    /** Activates an application version that {@code holdVersion} holds back, and returns when it is active. */
     void confirmVersion(int version) throws IOException;
 
     /** Transfers leadership to member {@code id}; null selects the most suitable one. */
@@ -46,13 +49,16 @@ public interface ClusterAccess extends AutoCloseable {
     /** Opens a snapshot that contains every write acknowledged before, at any server that can make one. */
     SnapshotStream backup() throws IOException;
 
-    /** Takes a snapshot like {@link #backup} at the first server; empty if its release does not support this. */
+    /**
+     * Takes a snapshot like {@link #backup} at the first server that the options name. Empty if that server's release
+     * does not support this, or its client port refuses the request as invalid.
+     */
     Optional<Snapshot> takeFreshSnapshot() throws IOException;
 
-    /** Takes a snapshot of whatever the first server has applied, and returns a text with its last index. */
+    /** Takes a snapshot of whatever the first named server has applied, and returns a text with its last index. */
     String takeSnapshot() throws IOException;
 
-    /** Fails unless the first server can serve clients. */
+    /** Fails unless the first server that the options name can serve clients. */
     void requireServing() throws IOException;
 
     @Override

@@ -16,7 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Looks up the groups of a survey by name, and describes their problems. */
+/**
+ * Looks up the groups of a {@link Survey} (the reports of all reachable hosts) by name, and describes their problems.
+ */
 public final class Deployment {
     private final Survey survey;
     private final List<SurveyedGroup> groups;
@@ -34,7 +36,10 @@ public final class Deployment {
         return survey;
     }
 
-    /** All clusters, sorted by name. Call {@link #requireUnique} before a request that has only the name. */
+    /**
+     * All groups, sorted by name. Different clusters may share a name, so call {@link #requireUnique} before a request
+     * that identifies a group only by its name.
+     */
     public List<SurveyedGroup> groups() {
         return groups;
     }
@@ -45,8 +50,9 @@ public final class Deployment {
     }
 
     /**
-     * Like {@link #group(GroupId)}, but ignores superseded clusters without a leader. A superseded cluster with a
-     * leader is not ignored, because it may have acknowledged writes that its successor lacks.
+     * Like {@link #group(GroupId)}, but ignores leaderless clusters that a recovery or restore has superseded. A
+     * superseded cluster with a leader is not ignored, because it may have acknowledged writes that its successor
+     * lacks.
      */
     public SurveyedGroup current(GroupId name) throws IOException {
         List<SurveyedGroup> all = named(name);
@@ -144,7 +150,7 @@ public final class Deployment {
                 .toList();
     }
 
-    /** A group whose leader counts this host as a member, and of which the survey has found no replica. */
+    /** A group whose leader counts this host as a member, but of which no answering host has a replica. */
     Optional<GroupId> unseen(NodeId host) {
         return Optional.ofNullable(survey.hosts().get(host)).stream()
                 .flatMap(facts -> facts.context().missing().stream())
@@ -159,7 +165,10 @@ public final class Deployment {
                 .toList();
     }
 
-    /** What is wrong with a group on the hosts that have answered: the first problem, and how many follow. */
+    /**
+     * What is wrong with a group on the hosts that have answered: the first problem, and how many follow. Empty if
+     * there is no problem.
+     */
     String problem(SurveyedGroup group) {
         List<String> problems = new ArrayList<>();
         ambiguity(group.name()).ifPresent(problems::add);

@@ -79,7 +79,10 @@ public final class DrainCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** Whether to drain with a job. A host that drains itself does not know the other hosts' zones. */
+    /**
+     * Whether this client must plan the moves as a {@code Job}: some host has a zone, and all hosts support jobs. A
+     * host that drains itself does not know the other hosts' zones.
+     */
     private static boolean needsPlanner(Survey survey) {
         return survey.withoutSteps().isEmpty()
                 && survey.hosts().values().stream()

@@ -222,8 +222,8 @@ public final class GroupCommand {
     }
 
     /**
-     * Fails if the host lacks a group that the survey did not find. Without a cluster file, an emptied host may not
-     * know how to reach that group's other hosts.
+     * Fails if the host lacks a group of which no answering host has a replica. Without a cluster file that lists the
+     * hosts, an emptied host may not know how to reach that group's other hosts.
      */
     private static void requireFound(Deployment deployment, NodeId host, String done) throws IOException {
         Optional<GroupId> unseen = deployment.unseen(host);
@@ -233,7 +233,10 @@ public final class GroupCommand {
         }
     }
 
-    /** False if the members come from a host before 0.4.0, which does not tell who votes. */
+    /**
+     * Whether the host is known to vote in the group. False if the member list comes from a host older than 0.4.0,
+     * which does not report who votes.
+     */
     private static boolean isKnownVoter(SurveyedGroup group, NodeId host) {
         return !group.configuration().clusterId().equals(ClusterId.NONE)
                 && group.configuration().isVoter(host);

@@ -13,7 +13,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The commands that replace, fill, clean and drain hosts. Each runs a job. */
+/**
+ * The commands that replace, fill, clean and drain hosts. Each runs a {@code Job}, which this client plans from the
+ * hosts' current state.
+ */
 @Command(
         name = "host",
         description = {

@@ -21,10 +21,10 @@ public interface HostsAccess extends AutoCloseable {
     /** The servers' cluster if they are standalone nodes; empty if they are hosts. It is closed with this object. */
     Optional<ClusterAccess> standaloneNodes() throws IOException;
 
-    /** The hosts as a job reaches them, until this object is closed. */
+    /** The hosts as a {@code Job} needs them, to query them and send them steps. Valid until this object is closed. */
     Hosts forJobs();
 
-    /** Asks each host that is known, directly or through others. */
+    /** Collects a report on its replicas from each known host, directly or through other hosts. */
     Survey survey() throws IOException;
 
     /** Opens a backup of a group, preferably at the first of these hosts. */
@@ -50,7 +50,7 @@ public interface HostsAccess extends AutoCloseable {
     /** Starts a replica that has failed, or does not run. */
     void start(GroupId group, NodeId host) throws IOException;
 
-    /** Removes all replicas of a group that the survey has found. */
+    /** Removes all replicas of the group that {@link #survey} has found. */
     void remove(SurveyedGroup group) throws IOException;
 
     /** Removes one replica. */
@@ -60,7 +60,7 @@ public interface HostsAccess extends AutoCloseable {
     void move(GroupId group, NodeId from, String to, Runnable whileWaiting) throws IOException;
 
     /**
-     * Moves all replicas of a host, and reports every few seconds how many are left.
+     * Moves all replicas of a host, and tells {@code left} every few seconds how many are left.
      *
      * @param targets empty for all other hosts
      */

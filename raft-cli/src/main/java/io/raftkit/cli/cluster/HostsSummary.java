@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Prints hosts and groups. The length of the summary does not depend on the number of groups. */
+/** Prints hosts and groups. The text summary lists at most {@value #MAX_GROUPS} groups, however many exist. */
 final class HostsSummary {
     private static final int MAX_GROUPS = 20;
 
@@ -117,7 +117,7 @@ final class HostsSummary {
         return lines;
     }
 
-    /** The zones, if any host names one, and the drained hosts. */
+    /** One line per zone with its hosts, if any host has a zone, and a line with the drained hosts, if any. */
     private static List<String> placement(Survey survey) {
         boolean hasZones =
                 survey.hosts().values().stream().anyMatch(host -> !host.zone().isEmpty());
@@ -165,7 +165,7 @@ final class HostsSummary {
         return view;
     }
 
-    /** A number with its noun. */
+    /** The number followed by the noun, in the plural unless the number is 1. */
     static String count(long number, String noun) {
         return number + " " + noun + (number == 1 ? "" : "s");
     }

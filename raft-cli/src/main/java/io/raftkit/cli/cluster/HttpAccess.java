@@ -61,13 +61,13 @@ final class HttpAccess implements ClusterAccess {
         this.prefix = prefix;
     }
 
-    /** Another server, with the same token. */
+    /** Accesses node {@code id} at the HTTP address {@code other}, with the same token. */
     HttpAccess at(NodeId id, String other) throws IOException {
         link.expect(id, other);
         return new HttpAccess(other, token, link, "");
     }
 
-    /** A group of this server, which is a host. */
+    /** Accesses one group through this server, which must be a host of groups. */
     HttpAccess of(GroupId group) {
         return new HttpAccess(server, token, link, "/groups/" + group);
     }
@@ -99,7 +99,7 @@ final class HttpAccess implements ClusterAccess {
         return failure.getCause() instanceof RaftException cause ? FailureCode.of(cause) : FailureCode.FAILED;
     }
 
-    /** A failure as a client port would report it. */
+    /** Converts an HTTP failure to the exception that a request to a client port would throw. */
     static RaftException asOfClientPort(IOException failure) {
         if (failure instanceof Refusal refusal && refusal.code != null) {
             return refusal.code.failure(refusal.reason);

@@ -34,7 +34,7 @@ final class HttpHosts implements HostsAccess {
     private final HttpAccess first;
     private final HttpJobs jobs;
 
-    /** The Raft addresses of the hosts that surveys have found so far. */
+    /** The Raft addresses of the hosts that calls of {@link #survey} have found so far. */
     private final Map<NodeId, String> addresses = new HashMap<>();
 
     HttpHosts(HttpAccess first) {
@@ -81,7 +81,10 @@ final class HttpHosts implements HostsAccess {
         return server;
     }
 
-    /** The routes of a group at the first server, or else at a host whose replica runs and is a member. */
+    /**
+     * Accesses a group through a host whose replica runs and is a member, preferably the {@code --server} host; failing
+     * that, through any host with a replica.
+     */
     HttpAccess find(GroupId group) throws IOException {
         if (group.equals(GroupId.DEFAULT) && standaloneNodes().isPresent()) {
             return first;

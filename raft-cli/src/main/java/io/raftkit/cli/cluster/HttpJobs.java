@@ -13,7 +13,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The hosts as a job reaches them over HTTP. Each pending request has a thread. */
+/** Lets a {@code Job} query the hosts and send them steps over HTTP. Each pending request has a thread. */
 final class HttpJobs implements Hosts, AutoCloseable {
     private final HttpAccess first;
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -23,14 +23,14 @@ final class HttpJobs implements Hosts, AutoCloseable {
         this.first = first;
     }
 
-    /** Searches the hosts again. */
+    /** Discovers the hosts and their HTTP ports anew, and keeps the result for {@link #found}. */
     HttpSurvey search() throws IOException {
         HttpSurvey found = new HttpSurvey(first);
         last = found;
         return found;
     }
 
-    /** The result of the last search, or of a first one. */
+    /** The result of the last {@link #search}. Searches now if there was none. */
     HttpSurvey found() throws IOException {
         HttpSurvey found = last;
         return found == null ? search() : found;

@@ -29,7 +29,7 @@ final class HttpLink {
      * Reads the options.
      *
      * @param server {@code host:port}, {@code https://host:port} or {@code id=https://host:port}
-     * @param authorities null for those of the JDK
+     * @param authorities a PEM file of trusted certificate authorities; null for those of the JDK
      */
     HttpLink(String server, @Nullable Path authorities) throws IOException {
         Matcher url = SERVER.matcher(server);
@@ -61,7 +61,10 @@ final class HttpLink {
         return client;
     }
 
-    /** Makes HTTPS check the certificate at this address against the node's id instead of the machine's name. */
+    /**
+     * With {@code --tls-trust}, makes HTTPS check the certificate at this address against the node's id instead of the
+     * machine's name.
+     */
     void expect(NodeId node, String server) throws IOException {
         if (trust != null) {
             URI uri = uri(server, "");

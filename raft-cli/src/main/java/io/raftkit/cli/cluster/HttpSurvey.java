@@ -49,7 +49,7 @@ final class HttpSurvey {
 
     private final Map<NodeId, JsonNode> statuses = new HashMap<>();
 
-    /** Asks each host for the others that it knows. */
+    /** Starting at {@code first}, asks each host for the other hosts that it knows. */
     HttpSurvey(HttpAccess first) throws IOException {
         JsonNode own = first.get("/status");
         if (!isOfHost(own)) {
@@ -124,7 +124,9 @@ final class HttpSurvey {
         return Objects.requireNonNull(statuses.get(host)).has("version");
     }
 
-    /** The server that asks the remaining hosts at their client ports. */
+    /**
+     * The first host of release 0.4.0 or later. It relays requests to the client ports of hosts that HTTP cannot reach.
+     */
     private Optional<HttpAccess> relay() {
         return servers.keySet().stream().filter(this::knowsSteps).findFirst().map(servers::get);
     }
@@ -163,8 +165,8 @@ final class HttpSurvey {
     }
 
     /**
-     * Fetches a host's facts through the first server. During a rollout of HTTPS, that server can reach HTTPS hosts,
-     * which this plain HTTP client cannot.
+     * Fetches a host's {@link HostFacts} through the {@code --server} host. During a rollout of HTTPS, that server can
+     * reach HTTPS hosts, which this plain HTTP client cannot.
      */
     private Optional<HostFacts> forwardedFacts(NodeId id) {
         try {
@@ -216,7 +218,7 @@ final class HttpSurvey {
                 row.path("reason").asText(""));
     }
 
-    /** Returns when the step is complete. */
+    /** Sends a {@link Step} of a job to a host, directly or through {@link #relay}, and waits until it is complete. */
     void run(NodeId host, Step step) throws IOException {
         HttpAccess server = servers.get(host);
         if (server == null) {

@@ -14,7 +14,7 @@ import java.util.concurrent.ExecutionException;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options of a command that runs a job on hosts, and its output. */
+/** The options of a command that runs a {@link Job} on hosts. Also runs the job, and prints its plan or result. */
 public final class JobOptions {
     @Option(names = "--plan", description = "Print what would be done, and change nothing.")
     private boolean isPlan;
@@ -22,7 +22,7 @@ public final class JobOptions {
     @Mixin
     private ExcusedHosts absent = new ExcusedHosts();
 
-    /** For a command that has no {@code --plan}. */
+    /** Options for a command that has no {@code --plan}, with the {@code --without} hosts of {@code absent}. */
     static JobOptions without(LostHosts absent) {
         JobOptions options = new JobOptions();
         options.absent = absent;
@@ -34,7 +34,7 @@ public final class JobOptions {
         return isPlan;
     }
 
-    /** Connects to the hosts for one job, and returns the exit code. */
+    /** Connects to the hosts, runs one job or prints its plan, and returns the exit code. */
     int run(ServerOptions on, Goal goal, String done) throws IOException {
         try (HostsAccess hosts = on.hosts()) {
             run(on, hosts.forJobs(), goal, done);

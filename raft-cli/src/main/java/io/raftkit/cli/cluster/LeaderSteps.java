@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
-/** Sends a change of a group to its leader, for cases in which the affected host is unreachable. */
+/** Asks a group's leader (or, if none answered, another member) to replace a member whose host is unreachable. */
 record LeaderSteps(HostsAccess hosts, SurveyedGroup group, Consumer<String> progress) {
     private static final int PROGRESS_SECONDS = 5;
 

@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class LockCommand {
 
-    /** The state machine that has the locks. */
+    /** The option {@code --machine}, which selects the state machine that has the locks. */
     static final class Machine {
         @Option(
                 names = "--machine",

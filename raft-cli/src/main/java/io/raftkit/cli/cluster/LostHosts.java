@@ -29,7 +29,7 @@ public final class LostHosts extends ExcusedHosts {
         return manifest != null;
     }
 
-    /** The sorted groups of the manifest of which the survey has found no replica. */
+    /** The sorted names of the groups in the {@code --manifest} backup of which no answering host has a replica. */
     public List<String> vanished(Survey survey) throws IOException {
         if (manifest == null) {
             return List.of();
@@ -39,7 +39,7 @@ public final class LostHosts extends ExcusedHosts {
         return List.copyOf(names);
     }
 
-    /** Why groups may be missing in a survey, and how to go on; empty if it is complete. */
+    /** Why the {@link Survey} may have missed groups, and what the user can do; empty if there is no such doubt. */
     public Optional<String> doubt(Survey survey) throws IOException {
         List<String> vanished = vanished(survey);
         if (!vanished.isEmpty()) {
@@ -63,7 +63,9 @@ public final class LostHosts extends ExcusedHosts {
                         + "; for hosts that are gone for good, set RAFTKIT_WITHOUT");
     }
 
-    /** Fails unless the survey is complete. {@code outcome} says what the command has done. */
+    /**
+     * Fails if the survey may have missed groups (see {@link #doubt}). {@code outcome} says what the command has done.
+     */
     public void requireComplete(Survey survey, String outcome) throws IOException {
         Optional<String> doubt = doubt(survey);
         if (doubt.isPresent()) {
@@ -71,7 +73,10 @@ public final class LostHosts extends ExcusedHosts {
         }
     }
 
-    /** Whether a survey is complete. If not, says why on standard error, which leaves JSON intact. */
+    /**
+     * Whether the survey has missed no group (see {@link #doubt}). Otherwise says why on standard error, which leaves
+     * JSON intact.
+     */
     boolean check(Survey survey, ServerOptions options) throws IOException {
         Optional<String> doubt = doubt(survey);
         doubt.ifPresent(options::error);

@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
             "Exit codes: 0 on success, 1 on failure, 2 on wrong usage."
         })
 public final class MemberCommand {
-    /** How long to wait for a change after the server has answered that it continues. */
+    /** How long to wait for a membership change after the server has answered that it is still in progress. */
     static final Duration LIMIT = Duration.ofMinutes(1);
 
     static final String COMMITTING = "waiting until a majority has committed the change of members";
@@ -235,7 +235,7 @@ public final class MemberCommand {
         }
     }
 
-    /** Whether the committed members fulfil a condition within the limit. */
+    /** Polls until the committed configuration fulfils the condition. Returns false if {@code limit} passes first. */
     private static boolean await(
             ClusterAccess cluster, Predicate<Members> condition, Duration limit, Consumer<String> progress)
             throws IOException, InterruptedException {

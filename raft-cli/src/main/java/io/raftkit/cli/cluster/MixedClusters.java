@@ -12,14 +12,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Finds servers of different clusters in a status. They may not know of each other, so each may look healthy. */
+/**
+ * Detects that the servers shown by {@code status} belong to different clusters. They may not know of each other, so
+ * each may look healthy.
+ */
 final class MixedClusters {
-    /** How a client port refuses the client of another cluster, and how a client refuses such a server. */
+    /** Matches the error when a client and a server belong to different clusters. Captures the cluster id. */
     private static final Pattern REFUSAL = Pattern.compile("belongs to the cluster ([-\\p{XDigit}]{36}), not to");
 
     private MixedClusters() {}
 
-    /** The cluster that a server has named, in its answer or in its refusal. */
+    /** The cluster id from a server's status, or else from an error that matches {@link #REFUSAL}. */
     static Optional<String> clusterOf(ServerView server) {
         return Optional.ofNullable(server.details())
                 .map(ServerView.Details::inForce)

@@ -15,17 +15,21 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The steps of {@code member replace}. Each follows from the committed members, so an interrupted command can be
- * repeated. There is no time limit, because a large state takes long. The leader removes a learner that never connects.
+ * The steps of {@code member replace}. Each step is chosen from the current configuration, so an interrupted command
+ * can be repeated. There is no time limit, because a large state takes long to transfer. The leader removes a learner
+ * that never connects.
  */
 final class Replacement {
     private static final int POLL_MILLIS = 500;
     private static final int POLLS_PER_LINE = 10;
 
-    /** How long to wait for the leader to notice a member's data loss, which takes an election timeout. */
+    /** How many polls to wait for the leader to notice a member's data loss, which takes an election timeout. */
     private static final int POLLS_TO_SEE_LOSS = 60;
 
-    /** A healthy learner that is not promoted within this many polls is a spare: promotion takes a few heartbeats. */
+    /**
+     * A healthy learner that is not promoted within this many polls counts as a spare (a learner kept in reserve):
+     * promotion takes a few heartbeats.
+     */
     private static final int POLLS_TO_SEE_SPARE = 5;
 
     /** After this many polls, warns that the new node has not connected. A running node needs about a second. */
@@ -58,7 +62,7 @@ final class Replacement {
         }
     }
 
-    /** The advice if there is no leader, and too few voters run to elect one. */
+    /** Advice on recovery if there is no leader, and too few voters run to elect one; otherwise empty. */
     private Optional<String> lostMajority() {
         try {
             Members now = cluster.members();
@@ -170,7 +174,7 @@ final class Replacement {
             }
             wasMember = suffrage != null;
             Suffrage ofOld = now.find(old).map(Member::suffrage).orElse(null);
-            boolean isVoteKept = ofOld != Suffrage.VOTER; // a spare may already have taken over the vote
+            boolean isVoteKept = ofOld != Suffrage.VOTER; // a spare learner may already have taken its vote
             pollsAsSpare = wasMember && isVoteKept && mayServe(member.id(), cluster.servers()) ? pollsAsSpare + 1 : 0;
             if (suffrage == Suffrage.VOTER || pollsAsSpare >= POLLS_TO_SEE_SPARE) {
                 if (ofOld != null) {
@@ -194,7 +198,10 @@ final class Replacement {
         }
     }
 
-    /** Requests the next step. Returns false if the server is too old for this; it then promotes learners by itself. */
+    /**
+     * Requests the next step of {@code MemberChanges.replace}. Returns false if the server is too old for this; it then
+     * promotes learners by itself.
+     */
     private boolean step() throws IOException {
         try {
             cluster.replace(old, member);
@@ -258,8 +265,8 @@ final class Replacement {
     }
 
     /**
-     * Waits until the readmitted member votes, or turns out to stay a learner: a spare may have taken over its vote, or
-     * the cluster may have enough voters.
+     * Waits until the readmitted member votes, or turns out to stay a learner: a spare learner may have been promoted
+     * in its place, or the cluster may have enough voters.
      */
     private void awaitVoters(int number) throws IOException, InterruptedException {
         Members now;
@@ -297,7 +304,10 @@ final class Replacement {
         return (own != null && own.details() != null) ? serves(id, servers) : runs(id, servers);
     }
 
-    /** Whether a server has answered and has a log, or cannot be asked but is connected to one that has answered. */
+    /**
+     * Whether a server has answered, has a log and has not stopped, or cannot be asked but is connected to one that has
+     * answered.
+     */
     private static boolean runs(NodeId id, Map<String, ServerView> servers) {
         ServerView own = servers.get(id.value());
         return (own != null && own.details() != null)

@@ -9,14 +9,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Formats risks for {@code status}. Like {@link VersionSummary}, it adds no line or column, because scripts parse the
- * table.
+ * Formats each {@link Risk} (a condition that endangers the data) for {@code status}. Like {@link VersionSummary}, it
+ * adds no line or column, because scripts parse the table.
  */
 final class RiskSummary {
 
     private RiskSummary() {}
 
-    /** The risks in a document of a server; none before 0.4.0. */
+    /** The risks in a server's JSON status. Servers older than 0.4.0 report none. */
     static List<Risk> parse(JsonNode document) {
         List<Risk> risks = new ArrayList<>();
         for (JsonNode risk : document.path("risks")) {
@@ -36,7 +36,10 @@ final class RiskSummary {
         return array;
     }
 
-    /** The text for the PROBLEM column: the server's health problem, and any alarms that it does not mention. */
+    /**
+     * The text for the PROBLEM column: the server's health problem, and each risk that needs an operator
+     * ({@code isAlarm}) and that {@code reason} does not mention.
+     */
     static String problem(String reason, List<Risk> risks) {
         Stream<String> alarms = risks.stream()
                 .filter(risk -> risk.kind().isAlarm() && !reason.contains(risk.description()))
@@ -46,7 +49,10 @@ final class RiskSummary {
                 .collect(Collectors.joining("; "));
     }
 
-    /** The heading's note on risks that are not alarms. Scripts expect the PROBLEM column to stay empty for these. */
+    /**
+     * The note for the table heading on risks that need no action ({@code isAlarm} is false). Scripts expect the
+     * PROBLEM column to stay empty for these.
+     */
     static String note(List<Risk> risks) {
         return risks.stream()
                 .map(Risk::kind)

@@ -86,7 +86,7 @@ public class ServerOptions {
         private boolean isPlainText;
     }
 
-    /** Checks a client port while the options are parsed. */
+    /** Checks the syntax of a {@code --client} address while the options are parsed. */
     static final class PortConverter implements ITypeConverter<String> {
         @Override
         public String convert(String text) {
@@ -99,7 +99,7 @@ public class ServerOptions {
         }
     }
 
-    /** The files for TLS. */
+    /** The options for the client's TLS certificate and key. */
     private static final class Certificates {
         @Option(
                 names = "--tls-cert",
@@ -229,7 +229,7 @@ public class ServerOptions {
         return Output.of(command);
     }
 
-    /** Whether a script reads the output. */
+    /** Whether {@code --json} is given. */
     public boolean isJson() {
         return isJson;
     }
@@ -246,7 +246,7 @@ public class ServerOptions {
         }
     }
 
-    /** Prints why a command fails after its regular output. */
+    /** Prints an error line to standard error, for a command that fails after its regular output. */
     void error(String line) {
         PrintWriter errors = Objects.requireNonNull(command).commandLine().getErr();
         errors.println("error: " + Output.printable(line));

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  * One server in the status of a cluster.
  *
  * @param role null if it is not known
- * @param reason its problem; empty if it has none
- * @param seenBy for a server that cannot be asked, the one that is connected to it
- * @param details null unless it has answered
+ * @param reason the server's health problem, or why it could not be asked; empty if it has none
+ * @param seenBy for a server that cannot be asked, the id of a server that is connected to it; otherwise null
+ * @param details null unless the server has answered
  */
 public record ServerView(
         @Nullable String role,
@@ -54,7 +54,10 @@ public record ServerView(
             @Nullable Long committed,
             @Nullable Long applied) {}
 
-    /** The cluster's id and active versions. {@code clusterId} is null before bootstrap. */
+    /**
+     * The cluster's id, and its active feature level and application version ({@link Levels}). {@code clusterId} is
+     * null before bootstrap.
+     */
     record InForce(@Nullable String clusterId, int features, int application) {}
 
     record Release(

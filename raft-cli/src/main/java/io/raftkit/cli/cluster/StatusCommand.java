@@ -177,7 +177,10 @@ public final class StatusCommand implements Callable<Integer> {
                 && (ignoresProblems || !verdict.isAlarm());
     }
 
-    /** Adds the verdict to the heading. The table must appear even if the list of members cannot be read. */
+    /**
+     * Computes the cluster's {@link Verdict}, and adds it to the table heading. If the members cannot be read, returns
+     * an unknown verdict instead, so that the table still appears.
+     */
     private static Verdict judge(ClusterAccess servers, Map<String, ServerView> nodes, Table table) {
         try {
             Verdict verdict = ServerView.verdict(nodes, servers.members());

@@ -16,12 +16,12 @@ final class StopCheck {
     /** How long a replica's health may take to show lag: four election timeouts (1 s by default), plus a margin. */
     private static final int HEALTH_MILLIS = 5000;
 
-    /** Asks the servers. */
+    /** Queries the servers once, and returns the {@link Verdict} on each group. */
     interface Sample {
         Map<String, Verdict> take() throws IOException;
     }
 
-    /** Lets time pass between two samples. */
+    /** Waits between two calls of {@link Sample#take}. */
     interface Pause {
         void take(long millis) throws InterruptedException;
     }
@@ -57,9 +57,9 @@ final class StopCheck {
     }
 
     /**
-     * Checks whether the server can stop, with a second sample if needed. Under load every follower lags a little, so a
-     * follower counts as caught up if it soon reaches the first sample's commit index. If servers report no indexes, a
-     * majority must be healthy both now and after enough time for lag to show in their health.
+     * Checks whether the server can stop, and takes a second {@link Sample} if needed. Under load every follower lags a
+     * little, so a follower counts as caught up if it soon reaches the first sample's commit index. If servers report
+     * no indexes, a majority must be healthy both now and after enough time for lag to show in their health.
      */
     static void check(NodeId id, Pause pause, Sample sample) throws IOException, InterruptedException {
         Map<String, Verdict> first = sample.take();

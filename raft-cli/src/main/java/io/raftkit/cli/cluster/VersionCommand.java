@@ -70,7 +70,10 @@ public final class VersionCommand {
         return 0;
     }
 
-    /** A confirmation cannot be undone, so all groups are checked first. After that, a failure stops no other group. */
+    /**
+     * A confirmation cannot be undone, so all groups are checked first. After the check, a failure in one group does
+     * not stop the confirmation in the others.
+     */
     private static String confirmAll(HostsAccess hosts, LostHosts lost, int version, ServerOptions options)
             throws IOException {
         Deployment deployment = new Deployment(hosts.survey());
@@ -109,8 +112,8 @@ public final class VersionCommand {
     }
 
     /**
-     * Fails if a member is stopped and the version is not active yet. If that member had already announced the version,
-     * the confirmation would succeed, but the activation would stall.
+     * Fails if a member is stopped and the version is not active yet. If that member had already told the leader that
+     * it runs the version, the confirmation would succeed, but the activation would stall.
      */
     private static void requireRunningMembers(Survey survey, SurveyedGroup group, int version) throws IOException {
         List<NodeId> stopped = group.members().stream()

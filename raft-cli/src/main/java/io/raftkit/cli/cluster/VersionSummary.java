@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 final class VersionSummary {
     private VersionSummary() {}
 
-    /** The summary of the views of nodes, by id. */
+    /** Summarizes the versions and cluster ids in {@code nodes}, which maps each node id to its JSON status. */
     static String ofNodes(JsonNode nodes) {
         List<JsonNode> views = having("term", nodes);
         List<JsonNode> withCluster = having("clusterId", nodes); // skips old servers, which report no cluster id
@@ -28,8 +28,8 @@ final class VersionSummary {
     }
 
     /**
-     * The summary of the views of hosts, by id. It shows only RaftKit versions, because cluster ids and feature levels
-     * differ from group to group.
+     * Summarizes {@code hosts}, which maps each host id to its JSON status. Shows only RaftKit versions, because
+     * cluster ids and feature levels differ from group to group.
      */
     static String ofHosts(JsonNode hosts) {
         return "  (RaftKit " + values(having("replicas", hosts), "version") + ")";

@@ -78,7 +78,7 @@ final class DumpCommand implements Callable<Integer> {
                 : printable(entry.payload());
     }
 
-    /** The beginning of a command, with dots for bytes that are not printable ASCII. */
+    /** The beginning of an entry's payload, with dots for bytes that are not printable ASCII. */
     private static String printable(Bytes payload) {
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < Math.min(payload.length(), MAX_CHARACTERS); i++) {

@@ -24,7 +24,10 @@ record HostLog(LogReport whole, Map<GroupId, LogReport> groups) {
         return new HostLog(whole, whole.isSound() ? LogInspection.groups(directory) : Map.of());
     }
 
-    /** Prints the summary, perhaps with the sizes of files and of the largest groups. Returns the exit code. */
+    /**
+     * Prints the summary. As text, {@code withSizes} adds the log's size and the groups with the most entries. Returns
+     * the exit code.
+     */
     int print(Output out, boolean isJson, boolean withSizes, StoredStates beside) {
         if (isJson) {
             out.println(beside.addTo(json()));

@@ -63,7 +63,10 @@ final class LogOptions {
         return report.isSound() && beside.isSound() ? 0 : 1;
     }
 
-    /** Verifies the snapshots and states of these logs, unless the options name only the directory of the log. */
+    /**
+     * Verifies the snapshots and states on disk that belong to these logs. If {@code --data} is the log's own
+     * directory, only lists them as not verified.
+     */
     StoredStates verifyBeside(Collection<LogReport> logs) throws IOException {
         StoredStates beside = new StoredStates();
         beside.listSetAside(log());

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 final class ReportText {
     private ReportText() {}
 
-    /** Prints all but the segments. */
+    /** Prints the log's owner, entry range, terms, vote and findings, but not the individual segment files. */
     static void print(LogReport report, StoredStates beside, Output out) {
         LogReport.Owner owner = report.owner();
         LogReport.Shape shape = report.shape();
@@ -24,7 +24,7 @@ final class ReportText {
         printFindings(report, beside, out);
     }
 
-    /** Prints an unfinished write and any damage, and then the verdict. */
+    /** Prints an unfinished write and any damage, and then a last line that says whether the data is sound. */
     static void printFindings(LogReport report, StoredStates beside, Output out) {
         if (report.unfinishedBytes() > 0) {
             out.printLine(

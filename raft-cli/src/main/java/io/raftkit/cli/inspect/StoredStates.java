@@ -35,7 +35,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Verifies the snapshots and states beside a log, and that the log can be replayed from one of them. */
+/** Verifies the snapshots and states on disk in a data directory, and that the log can be replayed from one of them. */
 final class StoredStates {
 
     private static final String STORED_ELSEWHERE =
@@ -109,7 +109,7 @@ final class StoredStates {
         damages.add(new LogReport.Damage(directory, 0, "a node cannot start from " + directory + ": " + reason));
     }
 
-    /** Notes the groups of a host that {@link #verifyGroups} was not called for. */
+    /** Lists as not verified each non-empty group directory of a host that {@link #verifyGroups} has not visited. */
     void skipOtherGroups(Path data) throws IOException {
         if (Files.isDirectory(data.resolve("groups"))) {
             try (Stream<Path> groups = Files.list(data.resolve("groups"))) {
@@ -120,7 +120,7 @@ final class StoredStates {
         }
     }
 
-    /** Notes a directory that is not read, if it has files. */
+    /** Lists a directory as not verified, with the reason, unless it is empty or missing. */
     void skip(Path directory, String reason) {
         String[] files = directory.toFile().list();
         if (files != null && files.length > 0) {
@@ -147,7 +147,7 @@ final class StoredStates {
                 || Files.exists(directory.resolve("checksums"));
     }
 
-    /** Returns null if there is no state that can be read. */
+    /** Verifies the state on disk, and describes it. Returns null if it is missing, damaged or cannot be opened. */
     private StoreDescription.@Nullable State verifyState(Path directory) throws IOException {
         listSetAside(directory);
         if (!isState(directory)) {
@@ -191,7 +191,7 @@ final class StoredStates {
         return damages.isEmpty();
     }
 
-    /** Prints the findings, and the verdict on them and the log. */
+    /** Prints the findings, and a last line that says whether these files and the log are sound. */
     void print(LogReport log, Output out) {
         if (snapshots + states > 0) {
             out.printLine("intact: %d snapshots, %d states on disk", snapshots, states);
@@ -203,7 +203,7 @@ final class StoredStates {
         out.println(log.isSound() && isSound() ? verdict : "DAMAGED");
     }
 
-    /** Adds the findings to those of the log. */
+    /** Adds the findings on snapshots and states to the log's JSON report, and updates its field {@code sound}. */
     ObjectNode addTo(ObjectNode json) {
         damages.forEach(damage -> ReportJson.add(damage, json.withArray("damages")));
         unverified.forEach(reason -> json.withArray("notVerified").add(reason));
