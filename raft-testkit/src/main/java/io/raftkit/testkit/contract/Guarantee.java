@@ -46,8 +46,8 @@ record Guarantee(String text) {
     }
 
     /**
-     * The first bytes as text if most of them are printable ASCII, else in hexadecimal. The other bytes of a text, such
-     * as the first one of a typed result, appear as {@code \x01}.
+     * The first bytes as text if most of them are printable ASCII, else in hexadecimal. In text, unprintable bytes
+     * appear as escapes such as {@code \x01}.
      */
     static String shown(Bytes bytes) {
         Bytes first = bytes.slice(0, Math.min(SHOWN_BYTES, bytes.length()));

@@ -26,7 +26,7 @@ final class KillChecks {
         return Kills.during(state, contract.callTimeout(), work);
     }
 
-    /** Checks what each kill during {@code work} leaves. */
+    /** Simulates kills during {@code work}, and checks that the state machine recovers from each. */
     void killEverywhere(String what, StateOnDisk state, Consumer<StateOnDisk> work) {
         for (Kills.Kill kill : kills(state, work)) {
             state.returnTo(kill);

@@ -13,8 +13,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * Simulates killed processes: an image of the directory has the files that the next process would find if this one were
- * killed at that moment.
+ * Simulates killed processes: a copy of the state's directory ({@link DirectoryImage}) has the files that the next
+ * process would find if this one were killed at that moment.
  *
  * <p>Images are taken after each call of the state machine. On real files, another thread also takes them during the
  * calls. Which moments it catches depends on timing, but a correct store survives a kill at any of them.
@@ -53,7 +53,8 @@ final class Kills {
     /**
      * Opens the state, does the work, and closes the state.
      *
-     * @return the kills up to the end of the work that have left something new
+     * @return the kills up to the end of the work, without those that a kill after a call {@linkplain Kill#covers
+     *     covers}
      */
     static List<Kill> during(StateOnDisk state, Duration timeout, Consumer<StateOnDisk> work) {
         Kills kills = new Kills(state, timeout);

@@ -85,8 +85,8 @@ final class LogConnectionChecks {
     }
 
     /**
-     * One run of the script, in which the connection breaks at a given step. The run stops there, because a later write
-     * would store a lost vote again and so hide the loss.
+     * One run of {@link #SCRIPT}, in which the connection breaks at a given step. The run stops there, because a later
+     * write would store a lost vote again and so hide the loss.
      */
     private final class Trial {
         private final Path directory = test.newDirectory();
@@ -96,14 +96,15 @@ final class LogConnectionChecks {
         private @Nullable Throwable failureOfHook;
 
         /**
-         * Breaks the connection at {@code step}. If {@code reads} is true, a read is the first call after the break.
+         * Breaks the connection at {@code step}. If {@code reads} is true, a break directly before a call of the
+         * {@link BlockingLog} is followed by a read.
          */
         Trial(int step, boolean reads) {
             this.stepsLeft = step;
             this.reads = reads;
         }
 
-        /** Returns false if the script has ended before the step. */
+        /** Runs the script and checks the recovered log; returns false if the script ended before the break. */
         boolean run() {
             LogStoreUnderTest log = new LogStoreUnderTest(this::open);
             try {
@@ -155,7 +156,7 @@ final class LogConnectionChecks {
             return new BlockingLogStore((BlockingLog) Proxy.newProxyInstance(port[0].getClassLoader(), port, breaking));
         }
 
-        /** Returns whether the connection broke at this step. */
+        /** Counts a step, and breaks the connection if it is the chosen one; returns whether it did. */
         private boolean step(String where) {
             if (stepsLeft-- != 0) {
                 return false;

@@ -15,7 +15,9 @@ import io.raftkit.testkit.files.CrashFileSystem;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The checks of {@link DurableLogStoreContract} about when a store uses its disk, and when it leaves it alone. */
+/**
+ * The checks of {@link DurableLogStoreContract} about when a store syncs, closes its files, and must not change them.
+ */
 final class LogDiskChecks {
     private static final int FLIPS_PER_FILE = 25;
 

@@ -46,7 +46,7 @@ sealed interface LogOperation {
         }
     }
 
-    /** Starts the log anew after a snapshot. */
+    /** Drops all entries, so that the log starts after a snapshot's last entry. */
     record Reset(LogId lastIncluded) implements LogOperation {
         @Override
         public CompletionStage<Void> on(LogStore store) {

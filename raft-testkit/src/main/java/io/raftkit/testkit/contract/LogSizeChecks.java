@@ -15,7 +15,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** Takes a new log to the sizes and values that a cluster with default settings reaches. */
+/** Checks that a log store handles the sizes and values that a cluster with default settings can reach. */
 final class LogSizeChecks {
     /**
      * A log has 100,000 entries before its first snapshot. At two parameters a row, this also exceeds the limit of

@@ -41,8 +41,8 @@ import org.junit.jupiter.api.Test;
  * }</pre>
  *
  * <p>A store that keeps files extends {@link DurableLogStoreContract}, which adds crashes and failing, full and corrupt
- * disks, and in a second test {@link LogStoreKillContract}. The tests run the tasks of the disk loop themselves, so
- * that every run is the same.
+ * disks, and extends {@link LogStoreKillContract} in a second test class. The tests run the tasks of the disk loop
+ * themselves, so that every run is the same.
  */
 public abstract class LogStoreContract extends RunnerCheck {
     private static final int HISTORIES = 100;
@@ -83,8 +83,9 @@ public abstract class LogStoreContract extends RunnerCheck {
 
     /**
      * Ends the connections of the store that is open in {@code directory}, as a restart of its database does, and
-     * returns true. When it returns, their locks must be released, and the database must accept new connections. The
-     * store may then fail or reconnect. By default, returns false, which skips that test.
+     * returns true. When it returns, the locks of those connections must be released, and the database must accept new
+     * connections. The store may then fail or reconnect. By default, returns false, which skips the test of broken
+     * connections.
      */
     protected boolean breakStoreConnection(Path directory) throws Exception {
         return false;
@@ -325,7 +326,9 @@ public abstract class LogStoreContract extends RunnerCheck {
                 .allMatch(entry -> entry.index() == 1);
     }
 
-    /** Recovery may skip the entries that the state on disk has applied, but must return everything after them. */
+    /**
+     * Recovery may skip the entries that a durable state machine has already applied, but must return all later ones.
+     */
     @Test
     void aStoreOpensBehindAStateOnDisk() {
         Path directory = newDirectory();

@@ -28,9 +28,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The guarantee of a {@link LogStore} that keeps files when its process is killed. A child process performs random
- * writes, truncations, compactions and resets, and prints the number of each write that became durable. The test kills
- * it at a random moment and checks that all those writes are in the log. Then the next child continues.
+ * Checks that a {@link LogStore} in files loses no acknowledged write when its process is killed. A child process
+ * performs random writes, truncations, compactions and resets, and prints the number of each write that became durable.
+ * The test kills it at a random moment and checks that all those writes are in the log. Then the next child continues.
  *
  * <p>Extend it in an integration test ({@code *IT}) with a constructor without arguments, because the child process
  * creates an instance, too. {@code -Draftkit.kills=1000} sets the number of kills; the default is 30.
@@ -180,13 +180,13 @@ public abstract class LogStoreKillContract extends RunnerCheck {
     }
 
     /**
-     * The operations of a {@link LogWriterProcess}, as far as its output tells: they follow from the log that it
-     * started with and from its seed.
+     * The operations of a {@link LogWriterProcess}, recomputed from its initial log and its seed. {@code acknowledged}
+     * is the number of writes that it reported as durable.
      */
     private record WriterHistory(LogModel log, long seed, long acknowledged) {
         private static final int MAX_REMEMBERED = 500;
 
-        /** The logs that the store may contain now. */
+        /** A check that accepts the log after the acknowledged writes, or after any write that was in flight. */
         RecoveryCheck check() {
             RandomLogOperations operations = new RandomLogOperations(new SplittableRandom(seed));
             Deque<LogModel> overwritten = new ArrayDeque<>();

@@ -29,7 +29,7 @@ final class LogStoreUnderTest {
     private final Supplier<LogStore> opener;
     private final List<LogOperation> operations = new ArrayList<>();
 
-    /** The log before and after each operation since the store was opened; the first was read from the store. */
+    /** The expected log when the store was opened, then after each write or reset since. */
     private final List<LogModel> models = new ArrayList<>(List.of(LogModel.EMPTY));
 
     private final List<LogModel> overwritten = new ArrayList<>();
@@ -98,7 +98,7 @@ final class LogStoreUnderTest {
         RecoveryCheck verdict = new RecoveryCheck(allowed(), List.copyOf(overwritten), compacted);
         LogModel matched =
                 verdict.match(found).orElseThrow(() -> new AssertionError(when + ": " + verdict.explain(found)));
-        // A replica that opens again while its shared log runs may show a compaction that is not on the disk yet.
+        // A replica that is reopened while its SharedLog stays open may show a compaction that is not durable yet.
         LogModel settled = loop.equals(before) && isAllDurable() ? current() : matched;
         overwritten.addAll(models.subList(durable, models.size()));
         int tooMany = Math.max(0, overwritten.size() - MOST_REMEMBERED);
@@ -124,7 +124,7 @@ final class LogStoreUnderTest {
         };
     }
 
-    /** Whether the store has last reported to its listener that the disk is full. */
+    /** Whether the store's latest report to its {@link DiskListener} was that the disk is full. */
     boolean isReportedFull() {
         return isReportedFull;
     }
@@ -158,8 +158,8 @@ final class LogStoreUnderTest {
     }
 
     /**
-     * Performs an operation and records its completion. Compacts only if all writes are durable, as committed entries
-     * are.
+     * Performs an operation and records its completion. Skips a compaction unless all writes are durable, because a
+     * node compacts only durable entries.
      */
     CompletionStage<Void> perform(LogOperation operation) {
         if (operation instanceof LogOperation.Compact compact) {

@@ -59,7 +59,7 @@ final class LogWorkload {
     /** The number of steps of {@link #playOn}. */
     static final int STEPS_OF_ANOTHER_TERM = 4;
 
-    /** Writes, truncates and compacts a log that may have entries, in a new term: the first {@code count} steps. */
+    /** Performs the first {@code count} of four steps that append to, truncate and compact a log in a new term. */
     static void playOn(LogStoreUnderTest log, int count) {
         LogModel before = log.current();
         long term = 1 + Math.max(before.hardState().term(), before.last().term());

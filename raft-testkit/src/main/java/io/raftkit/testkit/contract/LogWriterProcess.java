@@ -28,7 +28,7 @@ final class LogWriterProcess implements ChildProcess.Program {
     private final Semaphore room = new Semaphore(IN_FLIGHT);
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
-    /** Performs one write, and reports the log's incarnation when the write is durable. */
+    /** Performs one of {@link #KINDS}, reports the log's incarnation once that is durable, and waits to be killed. */
     static final class OneWrite implements ChildProcess.Program {
         static final List<LogOperation> KINDS = List.of(
                 new LogOperation.Write(

@@ -45,12 +45,12 @@ public final class LoopbackPorts {
         return Stream.generate(LoopbackPorts::next).limit(count).toList();
     }
 
-    /** A socket that listens on a port of its own. */
+    /** A socket that listens on a newly reserved loopback port. */
     public static ServerSocket listen() throws IOException {
         return new ServerSocket(next(), 50, InetAddress.getLoopbackAddress());
     }
 
-    /** An address of its own at which nothing listens yet. */
+    /** An endpoint with a newly reserved loopback port, on which nothing listens yet. */
     public static Endpoint endpoint(NodeId id) {
         return new Endpoint(id, "127.0.0.1:" + next());
     }

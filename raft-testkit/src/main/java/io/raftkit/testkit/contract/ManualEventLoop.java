@@ -4,7 +4,7 @@ import io.raftkit.spi.EventLoop;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** An event loop whose tasks and timers run only when the test calls it. */
+/** An event loop whose tasks and timers run only when the test runs them. Its clocks stay at 0. */
 final class ManualEventLoop implements EventLoop {
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final Queue<Runnable> timers = new ConcurrentLinkedQueue<>();

@@ -10,7 +10,10 @@ import java.nio.file.Path;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/** Damages stored data without knowing its format: random bytes are found again even in the files of a database. */
+/**
+ * Damages stored data without knowing its format: a test stores {@link #CONTENT}, whose random bytes can be found even
+ * in the files of a database.
+ */
 final class MarkedBytes {
     static final Bytes CONTENT = random(256);
 

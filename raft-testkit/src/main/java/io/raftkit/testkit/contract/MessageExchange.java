@@ -148,7 +148,7 @@ final class MessageExchange {
         throw guarantee.violated("Not seen within " + TIMEOUT + ": " + what);
     }
 
-    /** Lets time pass, for something that must not happen. */
+    /** Waits for {@code millis}, so that a test can check that an event does not occur in that time. */
     void pause(long millis) {
         for (long poll = 0; poll < TimeUnit.MILLISECONDS.toNanos(millis) / POLL_NANOS; poll++) {
             passTime.run();

@@ -24,7 +24,7 @@ final class OptionalSnapshotChecks {
         this.test = test;
     }
 
-    /** Saves a note, and skips the test if the store ignores it. */
+    /** Calls {@link SnapshotStore#saveNote}, and skips the test if the store ignores the call. */
     static void assumeNotes(SnapshotStore store) throws IOException {
         store.saveNote(Bytes.utf8("first"));
         assumeFalse(store.note().isEmpty(), "the store keeps no note, so a restart forgets that a node was outvoted");

@@ -17,7 +17,7 @@ import java.util.random.RandomGenerator;
  * operations.
  */
 final class RandomLogOperations {
-    /** The log is compacted when it has more entries than this. */
+    /** The next operation is always a compaction if the log has more uncompacted entries than this. */
     private static final int MOST_ENTRIES = 200;
 
     private final RandomGenerator random;

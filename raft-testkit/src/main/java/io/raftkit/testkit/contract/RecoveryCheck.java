@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
  * Checks the log that a store recovered against those that it may contain, and explains a difference.
  *
  * @param allowed the acknowledged log first, then the log after each later write
- * @param overwritten earlier logs, to recognize data that has come back
+ * @param overwritten earlier logs, to recognize overwritten data that reappears
  * @param compacted entries up to this index may have been dropped
  */
 record RecoveryCheck(List<LogModel> allowed, List<LogModel> overwritten, long compacted) {
-    /** The recovered log if it is an allowed one, of which compaction may have dropped the beginning. */
+    /** Returns {@code found} if it equals an allowed log, apart from compacted entries; otherwise empty. */
     Optional<LogModel> match(LogModel found) {
         for (LogModel candidate : allowed) {
             if (isBaseOf(candidate, found.base())

@@ -24,8 +24,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One replica of a {@link SharedLog} as a store of its own, so that the contracts for stores apply to it. With each of
- * its changes, another replica appends, truncates, compacts or resets its log.
+ * One replica of a {@link SharedLog} as a {@link LogStore}, so that the contracts for log stores apply to it. Each
+ * {@link #write} and {@link #reset} also changes the log of a second replica, the neighbour.
  */
 final class ReplicaBesideNeighbour implements LogStore, RiskSource, Verifiable {
     private static final GroupId NEIGHBOUR = GroupId.of("neighbour");
@@ -148,7 +148,7 @@ final class ReplicaBesideNeighbour implements LogStore, RiskSource, Verifiable {
         try (shared;
                 LogStore second = neighbour;
                 LogStore first = replica) {
-            // Closes each of them, also if another one throws.
+            // Closes both replicas and the shared log, even if closing one of them throws.
         }
     }
 }

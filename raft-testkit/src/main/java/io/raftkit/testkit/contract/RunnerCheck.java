@@ -6,7 +6,7 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * The root of all contracts. Keeps a run from seeming to prove more than it does: it ends with a {@link GapReport}.
+ * The root of all contracts. A run that passes ends with a {@link GapReport}, which lists what was not checked.
  *
  * <p>Fails under a test runner that would find no test in a contract and report success. Surefire 2, the default of
  * Maven before 3.9, is such a runner: it ignores JUnit's annotations, but calls methods by their names in public
@@ -23,7 +23,8 @@ abstract class RunnerCheck {
     }
 
     /**
-     * Adds the methods that wrappers in {@code adapter} fail to delegate to the gap report; returns {@code adapter}.
+     * Records for the {@link GapReport} which methods the wrappers in {@code adapter} do not delegate; returns
+     * {@code adapter}.
      */
     final <T> T inspected(T adapter) {
         gapsOfAdapter.addAll(Wrappers.droppedIn(adapter));

@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 
-/** Messages of every type. All their fields differ from each other and from the default values. */
+/** Messages of every type. Their fields have varied values, so that a test notices a field that is lost or swapped. */
 final class SampleMessages {
     private static final long MAX = Long.MAX_VALUE;
     private static final NodeId NODE = NodeId.of("n".repeat(64));
@@ -52,7 +52,10 @@ final class SampleMessages {
                 List.of(ofFirstRelease(), addedWithLevels(), addedLater(), responses(EnumSet.allOf(Outcome.class))));
     }
 
-    /** The kinds, fields and values of 0.1.0, which every transport carries. This list never grows. */
+    /**
+     * Messages with only the types, fields and values of RaftKit 0.1.0, which every transport must carry. This list
+     * never grows.
+     */
     static List<Message> ofFirstRelease() {
         return join(List.of(
                 elections(),

@@ -32,7 +32,7 @@ final class SharedLogChecks {
     private static final int BUSY_ROUNDS = 30;
     private static final int ENTRIES_PER_ROUND = 10;
 
-    /** The bytes that a store may add to each entry, and still count as live. */
+    /** The overhead in bytes that the check of disk usage allows for each entry. */
     private static final int RECORD_BYTES = 64;
 
     private final LogStoreContract contract;
@@ -44,7 +44,7 @@ final class SharedLogChecks {
         this.opener = opener;
     }
 
-    /** One replica of the store in {@code directory}, beside a busy one. */
+    /** One replica of the shared log in {@code directory}; see {@link ReplicaBesideNeighbour}. */
     LogStore replicaIn(Path directory) {
         return new ReplicaBesideNeighbour(opener.apply(directory), incarnations.split());
     }
@@ -97,7 +97,10 @@ final class SharedLogChecks {
         }
     }
 
-    /** One replica is written once and closed, one is removed and created again, and one fills many segments. */
+    /**
+     * One replica is written once and closed, one is removed and created again, and one appends and compacts
+     * repeatedly.
+     */
     private static void playScript(SharedLogUnderTest log) {
         log.create(IDLE).write(new HardState(3, SELF), LogWrite.NO_TRUNCATION, entries(3, 1, 5));
         log.create(REMOVED).write(new HardState(2, SELF), LogWrite.NO_TRUNCATION, entries(2, 1, 20));
@@ -208,8 +211,8 @@ final class SharedLogChecks {
     }
 
     /**
-     * Runs the script with a power failure after {@code cut} disk changes, and checks the recovered store. Returns
-     * whether the script finished before the power failed.
+     * Runs {@link #playScript} with a power failure after {@code cut} disk changes, and checks the recovered store.
+     * Returns whether the script finished before the power failed.
      */
     private boolean crashAt(long cut, String kept, Consumer<CrashFileSystem> crash) {
         CrashFileSystem files = contract.emptyDisk();

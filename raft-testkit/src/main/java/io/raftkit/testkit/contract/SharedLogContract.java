@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 /**
- * The guarantees that a host needs of every {@link SharedLog}: each replica fulfils {@link LogStoreContract} beside a
- * busy one, and replicas are created and removed without an effect on the others. A store that keeps files extends
- * {@link DurableSharedLogContract} instead.
+ * The guarantees that a host needs of every {@link SharedLog}: each replica fulfils {@link LogStoreContract} while a
+ * second replica is written to, and replicas are created and removed without an effect on the others. A store that
+ * keeps files extends {@link DurableSharedLogContract} instead.
  */
 @SuppressWarnings("this-escape") // the overridden methods are called only when a test runs
 public abstract class SharedLogContract extends LogStoreContract {
@@ -23,7 +23,7 @@ public abstract class SharedLogContract extends LogStoreContract {
      */
     protected abstract SharedLog openShared(Path directory);
 
-    /** Returns one replica of {@link #openShared}. Each change to it also changes a second replica in that store. */
+    /** Returns one replica of {@link #openShared}. Each write or reset also changes a second replica there. */
     @Override
     protected final LogStore open(Path directory) {
         return checks.replicaIn(directory);

@@ -69,7 +69,7 @@ final class SharedLogUnderTest implements AutoCloseable {
         checkAll(when);
     }
 
-    /** Closes the store, and opens it without its replicas. */
+    /** Closes the store and opens it again, leaving its replicas closed. */
     void reopen(String when) {
         close();
         open(when);

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Finds pieces that a snapshot store never deletes. A database keeps freed space for later, so the size of a store says
+ * Detects snapshot data that a store never deletes. A database keeps freed space for later, so the size of a store says
  * little. But if the same work is repeated, only a store with a leak grows every time.
  */
 final class SnapshotLeaks {
@@ -24,9 +24,9 @@ final class SnapshotLeaks {
     }
 
     /**
-     * The size of a store.
+     * Measures the size of a store.
      *
-     * @param tolerance growth up to this is bookkeeping
+     * @param tolerance the growth per round that does not count as a leak
      */
     record Gauge(Step<Long> size, String unit, long tolerance) {}
 

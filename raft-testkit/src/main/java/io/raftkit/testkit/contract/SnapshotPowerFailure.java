@@ -66,7 +66,7 @@ abstract class SnapshotPowerFailure {
         return files.failedSyncs() > 0;
     }
 
-    /** Works on a disk of {@code bytes}, and cuts the power when the work has ended. */
+    /** Runs {@link #work} on a disk with a capacity of {@code bytes}, and cuts the power when the work has ended. */
     final void afterFullDisk(long bytes) {
         files.limit(bytes);
         workUntil(() -> true);
@@ -94,7 +94,7 @@ abstract class SnapshotPowerFailure {
         }
     }
 
-    /** Uses the store until the end or the first failure, and records in fields how far it came. */
+    /** Runs the workload until it ends or the store fails, and records its progress in fields for {@link #check}. */
     abstract void work() throws IOException;
 
     /** Checks the store that was opened after the power failure. */
@@ -162,7 +162,7 @@ abstract class SnapshotPowerFailure {
         }
     }
 
-    /** Takes a snapshot, then receives a newer one, closing and opening the store in between. */
+    /** Takes a snapshot, then receives a newer one, and reopens the store in the middle of that transfer. */
     static final class WhileReceiving extends SnapshotPowerFailure {
         private static final int LENGTH = 200_000;
         private static final int PIECE = 60_000;

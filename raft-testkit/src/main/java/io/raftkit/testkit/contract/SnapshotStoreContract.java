@@ -54,15 +54,16 @@ public abstract class SnapshotStoreContract extends ReceivingContract {
             new Guarantee("a new snapshot contains nothing of an earlier one that was aborted");
 
     /**
-     * Creates a store; the test calls its {@code claim}. Within a test, every call gives a new store on the same place,
-     * such as a table or a bucket, which is empty at first. A store in memory may return the same instance again.
+     * Creates a store; the test calls its {@code claim}. Within a test, every call gives a new store on the same
+     * storage, such as a table or a bucket, which is empty at first. A store in memory may return the same instance
+     * again.
      */
     @Override
     protected abstract SnapshotStore open() throws IOException;
 
     /**
-     * Whether {@link SnapshotStore#claim} keeps other nodes out; otherwise those tests are skipped. Unless overridden,
-     * true if the store implements that method.
+     * Whether {@link SnapshotStore#claim} refuses other nodes; if false, the tests of that refusal are skipped. Unless
+     * overridden, true if the store implements that method.
      */
     @Override
     protected boolean refusesOtherNodes() {
@@ -75,9 +76,9 @@ public abstract class SnapshotStoreContract extends ReceivingContract {
     }
 
     /**
-     * Ends the connections of the open store, as a restart of its database does, and returns true. When it returns,
-     * their locks must be released, and the database must accept new connections. By default, returns false, which
-     * skips that test.
+     * Ends the connections of the open store, as a restart of its database does, and returns true. When it returns, the
+     * locks of those connections must be released, and the database must accept new connections. By default, returns
+     * false, which skips the test of broken connections.
      */
     protected boolean breakStoreConnection() throws Exception {
         return false;
@@ -220,7 +221,7 @@ public abstract class SnapshotStoreContract extends ReceivingContract {
         checkLatest(all.get(all.size() - 1));
     }
 
-    /** The store may keep a snapshot while it is read. */
+    /** The store may keep an old snapshot while it is read, but must delete it with the next snapshot after that. */
     @Test
     void aSnapshotThatWasReadIsDeletedWithTheNext() throws IOException {
         ExpectedSnapshot read = take(10, 200_000);

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The guarantees of a durable {@link SnapshotStore} when its process is killed: committed snapshots stay, and the pieces
- * of all others are deleted. A child process takes and receives snapshots until the test kills it.
+ * The guarantees of a durable {@link SnapshotStore} when its process is killed: committed snapshots stay, and the data
+ * of old and unfinished ones is deleted. A child process takes and receives snapshots until the test kills it.
  *
  * <p>Extend it in an integration test ({@code *IT}) with a constructor without arguments, because the child process
  * creates an instance, too. {@code -Draftkit.kills=1000} sets the number of kills at random moments; the default is 30.
@@ -48,11 +48,11 @@ public abstract class SnapshotStoreKillContract extends RunnerCheck {
 
     /**
      * Creates a store in {@code directory}, which exists; the test calls its {@code claim}. A store that keeps its data
-     * elsewhere derives the place from the whole path, which is new for each test.
+     * elsewhere derives its location from the whole path, which is new for each test.
      */
     protected abstract SnapshotStore open(Path directory) throws IOException;
 
-    /** Whether {@link SnapshotStore#claim} takes a lock; true unless overridden. Otherwise that test is skipped. */
+    /** Whether {@link SnapshotStore#claim} takes a lock; true unless overridden. If false, the lock is not tested. */
     protected boolean locks() {
         return true;
     }
@@ -184,7 +184,7 @@ public abstract class SnapshotStoreKillContract extends RunnerCheck {
         return Files.createDirectories(parent.resolve("store"));
     }
 
-    /** Opens the store as a node does. */
+    /** Opens the store, claims it and records an incarnation, as a node does. */
     final SnapshotStore claimed(Path directory) throws IOException {
         SnapshotStore store = open(directory);
         try {
@@ -210,14 +210,17 @@ public abstract class SnapshotStoreKillContract extends RunnerCheck {
         }
     }
 
-    /** Starts a child process, kills it after its first report, and returns the index of its last commit. */
+    /** Starts a child process, kills it after its first report, and returns the reported snapshot index. */
     private long killWhenStopped(int mode) throws IOException {
         try (ChildProcess child = start(mode)) {
             return Long.parseLong(child.firstReport());
         }
     }
 
-    /** The store may have {@code inFlight} more snapshots, whose commits the child could not report. */
+    /**
+     * Checks that all listed snapshots are intact, and that the latest has the index {@code committed}. It may be up to
+     * {@code inFlight} higher, for commits that the child could not report.
+     */
     private void verify(long committed, int inFlight, String when) {
         try (SnapshotStore store = claimed(directory())) {
             long latest = store.latest().map(Snapshot::index).orElse(0L);

@@ -19,19 +19,19 @@ final class SnapshotWriterProcess implements ChildProcess.Program {
     /** The bytes written to a snapshot that is left unfinished: more than a store is likely to hold in a buffer. */
     static final int UNFINISHED_BYTES = 6 << 20;
 
-    /** Reports the index of each commit. */
+    /** The mode in which the process commits snapshots until it is killed, and reports the index of each. */
     static final int NEVER_STOPS = 0;
 
-    /** Reports one commit, and does not close the writer. */
+    /** The mode in which the process reports one commit, and waits to be killed without closing the writer. */
     static final int STOPS_AFTER_COMMIT = 1;
 
-    /** Reports when it has written a state. */
+    /** The mode in which the process writes a snapshot without committing it, reports, and waits to be killed. */
     static final int STOPS_BEFORE_COMMIT = 2;
 
-    /** Reports when it has saved {@link #NOTE}. */
+    /** The mode in which the process saves {@link #NOTE}, reports, and waits to be killed. */
     static final int STOPS_AFTER_NOTE = 3;
 
-    /** Replaces the note again and again, and reports the number of each. */
+    /** The mode in which the process calls {@link SnapshotStore#saveNote} in a loop, and reports each call's number. */
     static final int SAVES_NOTES = 4;
 
     static final Bytes NOTE = Bytes.utf8("saved by the child");
@@ -76,7 +76,7 @@ final class SnapshotWriterProcess implements ChildProcess.Program {
         }
     }
 
-    /** Returns the action that closes the writer. */
+    /** Receives or takes {@code next}, and commits it. Returns the action that closes its writer. */
     private static Runnable commit(SnapshotStore store, ExpectedSnapshot next) throws IOException {
         if (next.snapshot().index() % 2 == 0) {
             SnapshotStore.Partial partial = store.receive(next.snapshot());

@@ -95,7 +95,10 @@ public abstract class StateMachineContract extends RunnerCheck {
         return true;
     }
 
-    /** Whether captures may hold times of the system clock that affect no result; false unless overridden. */
+    /**
+     * Whether snapshots may hold times of the system clock that affect no result. If true, the tests do not search
+     * snapshots for such times. False unless overridden.
+     */
     protected boolean capturesHoldSystemTimes() {
         return false;
     }

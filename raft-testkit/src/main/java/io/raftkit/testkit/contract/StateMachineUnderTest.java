@@ -61,7 +61,7 @@ final class StateMachineUnderTest {
         }
     }
 
-    /** The part of each result so far that a leader would compare. */
+    /** The {@link StateMachine#comparedPart} of each command result so far. */
     List<Bytes> comparedParts() {
         return comparedParts;
     }
@@ -94,7 +94,7 @@ final class StateMachineUnderTest {
         return machine.nextTimer();
     }
 
-    /** The results of queries, and the next timer. A query that throws returns the name of its exception. */
+    /** The results of queries, and the next timer. For a query that throws, the result names the exception's class. */
     List<Bytes> ask(List<Bytes> queries) {
         List<Bytes> answers = new ArrayList<>();
         for (Bytes query : queries) {
@@ -135,7 +135,7 @@ final class StateMachineUnderTest {
         return machine.capture();
     }
 
-    /** Writes the current state. */
+    /** Captures the current state, and returns its snapshot bytes. */
     Bytes captured() {
         ByteArrayOutputStream target = new ByteArrayOutputStream();
         try (StateMachine.Capture capture = machine.capture()) {

@@ -26,12 +26,12 @@ final class StateOnDisk {
     private static final Guarantee BESIDE =
             new Guarantee("a commit is finished on another thread, while further commands are applied");
 
-    /** The maximum number of commands that one process applies. */
+    /** The maximum number of commands that one call of {@link #play} applies. */
     static final int MAX_COMMANDS = 24;
 
     private static final Committed NOTHING = new Committed(Bytes.EMPTY, List.of());
 
-    /** A state: its position, and the commands that led to it. */
+    /** A committed state: its {@link DurableStateMachine#position}, and the commands that led to it. */
     record Committed(Bytes position, List<CommandLog.Entry> commands) {}
 
     /**
@@ -103,7 +103,10 @@ final class StateOnDisk {
         return Stream.concat(first.stream(), second.stream()).toList();
     }
 
-    /** Opens the state machine if it is not open, and works with it until the end or until the disk fails. */
+    /**
+     * Opens the state machine if it is not open, runs {@code work} until it ends or the disk fails, and closes the
+     * state machine.
+     */
     void run(Consumer<StateOnDisk> work) {
         run(work, false);
     }
@@ -122,7 +125,7 @@ final class StateOnDisk {
         }
     }
 
-    /** Like {@link #run}, on a disk that does not fail. */
+    /** Like {@link #run}, but the disk is intact, so an exception from the state machine fails the test. */
     void runWithoutFaults(Consumer<StateOnDisk> work) {
         run(work, true);
     }
@@ -183,8 +186,8 @@ final class StateOnDisk {
     }
 
     /**
-     * Applies commands that are never committed, until a node would commit: when the state machine asks for it, or the
-     * time between two commits is over.
+     * Applies commands that are never committed, until a node would commit: when the state machine asks for it, or
+     * {@code interval} has passed. Also stops after about {@code maxCommands}.
      */
     void applyUntilCommitIsDue(CommandLog.Source source, int maxCommands, Duration interval) {
         CompletableFuture<Boolean> isOver =
@@ -263,7 +266,7 @@ final class StateOnDisk {
         afterEachStep.run();
     }
 
-    /** Replaces the state by that after all commands of {@code log}. */
+    /** Restores {@code captured}, the snapshot after all commands of {@code log}, and commits it. */
     void restore(Bytes captured, CommandLog log) {
         restoreWithoutCommit(captured, log);
         finish(commit());
@@ -283,7 +286,7 @@ final class StateOnDisk {
     /**
      * Opens the state machine after a crash, and checks that it has one of the possible states.
      *
-     * @param next commands with which it must then be able to continue; null to leave it as it is
+     * @param next the queries to compare and the commands to continue with; null to check only the position
      */
     void checkAfterCrash(String when, @Nullable CommandLog next) {
         try {

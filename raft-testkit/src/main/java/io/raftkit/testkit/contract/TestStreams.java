@@ -7,7 +7,10 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Objects;
 
-/** Streams that fail, or return less than was asked for, to test how a state machine reads and writes its state. */
+/**
+ * Streams that fail, return less than was asked for, or run callbacks, to test how a state machine reads and writes its
+ * state.
+ */
 final class TestStreams {
     private TestStreams() {}
 
@@ -23,7 +26,7 @@ final class TestStreams {
             this.end = end;
         }
 
-        /** Whether the stream was read that far. */
+        /** Whether a read has reached {@code end} and thrown. */
         boolean hasFailed() {
             return hasFailed;
         }

@@ -27,7 +27,7 @@ final class TimeChecks {
     private static final Guarantee ENDS = new Guarantee("the command of a due timer removes or moves the timer");
     private static final Guarantee ONCE = new Guarantee("the command of a timer has no effect when it is repeated");
 
-    /** A state may round the times of its timers up by so much. */
+    /** A state machine may round the due time of a timer up by this much. */
     private static final long ROUNDING_MILLIS = 1000;
 
     private static final int TIMERS = 20;
@@ -129,7 +129,10 @@ final class TimeChecks {
         }
     }
 
-    /** The times from a day ago to a month ahead: milliseconds in eight bytes or in digits, and instants as text. */
+    /**
+     * Finds in {@code state} the times from a day before {@code now} to 32 days after it: epoch milliseconds as eight
+     * bytes or as digits, and ISO 8601 instants.
+     */
     private static Set<Long> timesNear(long now, Bytes state) {
         LongStream binary =
                 IntStream.rangeClosed(0, state.length() - Long.BYTES).mapToLong(state::longAt);

@@ -78,14 +78,14 @@ public abstract class TransportContract extends RunnerCheck {
         return 1 << 20;
     }
 
-    /** A payload size that does not fit into a message; unless overridden, its test is skipped. */
+    /** A payload size that does not fit into a message; empty unless overridden, which skips the test that needs it. */
     protected OptionalInt tooLargePayloadBytes() {
         return OptionalInt.empty();
     }
 
     /**
-     * A server at {@code self} that accepts connections and never reads from them, until it is closed; unless
-     * overridden, its test is skipped.
+     * Starts a server at {@code self} that accepts connections and never reads from them. Empty unless overridden,
+     * which skips the test that needs it.
      */
     protected Optional<AutoCloseable> deafServer(Endpoint self) throws Exception {
         return Optional.empty();
@@ -99,12 +99,15 @@ public abstract class TransportContract extends RunnerCheck {
         return false;
     }
 
-    /** Whether the transport implements {@link Transport#hint}; unless overridden, its test is skipped. */
+    /** Whether the transport implements {@link Transport#hint}; false unless overridden, which skips that test. */
     protected boolean triesHintedAddresses() {
         return false;
     }
 
-    /** Whether it carries the messages between {@linkplain io.raftkit.RaftHost hosts}; true unless overridden. */
+    /**
+     * Whether the transport carries the messages between {@linkplain io.raftkit.RaftHost hosts}; true unless
+     * overridden.
+     */
     protected boolean carriesMessagesOfHosts() {
         return true;
     }
@@ -462,7 +465,7 @@ public abstract class TransportContract extends RunnerCheck {
         return new ConnectedPair(exchange, started("n1"), started("n2"), CONNECTS);
     }
 
-    /** A server at the address that {@code other} would have. */
+    /** An endpoint for {@code id} with the address of the server named {@code other}. */
     private Endpoint elsewhere(NodeId id, String other) {
         return new Endpoint(id, listening(other).address());
     }

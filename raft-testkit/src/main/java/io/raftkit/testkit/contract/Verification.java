@@ -25,7 +25,7 @@ final class Verification {
         }
     }
 
-    /** For a store in which one of the {@code taken} snapshots may be damaged. */
+    /** Runs the store's verifier, if any, and checks that the {@code taken} snapshots still listed are readable. */
     static void checkDamaged(SnapshotStore store, List<ExpectedSnapshot> taken) throws IOException {
         Verifier verifier = Verifiable.of(store);
         if (!verifier.equals(Verifier.NONE)) {

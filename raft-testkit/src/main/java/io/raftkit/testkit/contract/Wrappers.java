@@ -25,8 +25,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Finds the optional methods that a wrapper drops. Such a wrapper compiles, but the node then gets the default of the
- * interface instead of the wrapped adapter's method: no lock, for example, or a wrong answer to {@code isDurable()}.
+ * Finds the optional methods that a wrapper of an adapter drops, that is, fails to delegate. Such a wrapper compiles,
+ * but the node then gets the default of the interface instead of the wrapped adapter's method: no lock, for example, or
+ * a wrong answer to {@code isDurable()}.
  *
  * <p>The contracts name dropped methods at the end of a run. They do not fail, because a wrapper may be older than a
  * method, or drop it on purpose. To fail, add a test:
@@ -56,7 +57,7 @@ public final class Wrappers {
             Stream<String> defaults = Stream.of(port.getDeclaredMethods())
                     .filter(method -> method.isDefault() && overrides(inner, method) && !overrides(outer, method))
                     .map(Method::getName);
-            // This wrapper need not implement optional interfaces: a node finds them through wrappedStateMachines().
+            // Optional interfaces need no delegation here: a node finds them through wrappedStateMachines().
             if (outer instanceof StateMachine machine
                     && !machine.wrappedStateMachines().isEmpty()) {
                 return defaults;
@@ -114,7 +115,7 @@ public final class Wrappers {
         while (!left.isEmpty()) {
             Object outer = left.remove();
             for (Object inner : fieldsOf(outer)) {
-                // A BlockingLogStore keeps its BlockingLog in one of its parts.
+                // A BlockingLogStore keeps its BlockingLog in a field of one of its fields.
                 boolean mayWrap = outer instanceof BlockingLogStore
                         || portsOf(inner).findAny().isPresent();
                 if (mayWrap && seen.add(inner)) {

@@ -97,7 +97,10 @@ public final class CrashFileSystem extends FileSystem {
         }
     }
 
-    /** The number of changes so far: writes, changes of size, syncs, and created, renamed and deleted files. */
+    /**
+     * The number of changes to the file system so far: writes, changes of size, syncs, and created, renamed and deleted
+     * files.
+     */
     public long changes() {
         synchronized (device) {
             return device.changes();
@@ -151,8 +154,8 @@ public final class CrashFileSystem extends FileSystem {
     }
 
     /**
-     * Kills the process without a power failure: all changes can still be read, and those that were not durable can
-     * still be lost. Open channels stay broken, and locks are released.
+     * Simulates a killed process, without a power failure: all changes can still be read, and those that were not
+     * durable can still be lost. Open channels stay broken, and locks are released.
      */
     public void kill() {
         synchronized (device) {

@@ -51,7 +51,7 @@ interface CrashOutcome {
     /** The sectors of a write that survive. */
     boolean[] keptSectors(int sectors);
 
-    /** The number of bytes that survive of the last surviving sector. */
+    /** How many of the {@code bytes} written to a sector survive; asked for the last of each run of kept sectors. */
     int keptOf(int bytes);
 
     /** Each change survives, or not, at random. */

@@ -95,14 +95,17 @@ final class Device {
         }
     }
 
-    /** Makes a change. If the power fails during it, the crash decides whether it survives. */
+    /** Makes a change. If the power fails during it, the {@link CrashOutcome} decides whether it survives. */
     void change(Change change) throws IOException {
         check();
         change.make();
         failIfDue();
     }
 
-    /** Makes data durable, or fails. If the power fails meanwhile, the crash decides what survives. */
+    /**
+     * Runs {@code success}, or runs {@code failure} and throws if this sync is set to fail. If the power fails first,
+     * runs neither and throws.
+     */
     void sync(Change success, Change failure) throws IOException {
         check();
         failIfDue();

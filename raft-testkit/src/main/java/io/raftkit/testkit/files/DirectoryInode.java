@@ -92,7 +92,7 @@ final class DirectoryInode extends Inode {
         unsynced.clear();
         seen.clear();
         seen.putAll(durable);
-        // Crash the files that remain. A file may have two names if a rename between two directories was torn.
+        // Apply the crash to the remaining files. A file has two names if only half of a move has survived.
         seen.values().forEach(node -> node.crash(survivors));
     }
 

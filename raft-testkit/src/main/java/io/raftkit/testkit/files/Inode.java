@@ -28,9 +28,9 @@ abstract sealed class Inode permits FileInode, DirectoryInode {
     /** Applies the pending changes that survive a crash, and drops the others. */
     abstract void crash(CrashOutcome survivors);
 
-    /** Whether it is an open file, or contains one. */
+    /** Whether this inode is an open file, or a directory that contains one. */
     abstract boolean isInUse();
 
-    /** The total size of all files in it. */
+    /** The size of this file, or the total size of all files below this directory. */
     abstract long bytes();
 }

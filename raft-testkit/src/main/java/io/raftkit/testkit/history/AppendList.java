@@ -163,7 +163,7 @@ public final class AppendList implements Checker {
             return null;
         }
 
-        /** Checks that every output is a prefix of the longest list, or its digest. */
+        /** Checks that every successful read returns a prefix of the longest list, or the digest of a prefix. */
         private @Nullable Verdict answers() {
             long[] digests = new long[longest.size() + 1];
             for (int i = 0; i < longest.size(); i++) {
@@ -217,7 +217,7 @@ public final class AppendList implements Checker {
                     "a digest operation must return the length and the digest, found " + operation);
         }
 
-        /** Checks that the positions agree with the times of the operations. */
+        /** Checks that no operation has an earlier {@link #place} than one that returned before it was invoked. */
         private @Nullable Verdict moments() {
             List<Event> events = new ArrayList<>();
             for (Operation operation : operations) {
@@ -240,8 +240,9 @@ public final class AppendList implements Checker {
         }
 
         /**
-         * A read of n elements has position 2n, between the appends at 2n-1 and 2n+1. Operations that may have had no
-         * effect have -1.
+         * The position of an operation in the order. A read of n elements has 2n, between the appends at 2n-1 and 2n+1.
+         * An append that took effect but was never read has {@link #UNREAD}. Operations that may have had no effect
+         * have -1.
          */
         private long place(Operation operation) {
             boolean isOk = operation.outcome() == Outcome.OK;

@@ -43,7 +43,7 @@ public record Call(
         return new Call(action, null, input);
     }
 
-    /** The same call on another object. */
+    /** The same call on the object with the key {@code otherKey}. */
     public Call on(String otherKey) {
         return new Call(action, otherKey, input);
     }

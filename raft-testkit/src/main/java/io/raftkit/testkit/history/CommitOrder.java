@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * The operations in the log, with their indexes. It tells the outcome of operations whose clients do not know it.
+ * The operations in the Raft log, with their indexes. It resolves the outcomes that clients did not learn.
  *
  * <p>It must be complete, because an operation that is not in it counts as never committed. Take it from a log when no
  * operation is in flight.

@@ -169,7 +169,10 @@ final class CounterexampleMinimizer<S> {
         return past + (past.isEmpty() ? ", whenever " : " and whenever ") + others + " took effect";
     }
 
-    /** Adds a line for each state in which a longest valid order ends. */
+    /**
+     * Adds a line for each state, up to a limit, in which a longest valid order with the fewest optional operations
+     * ends.
+     */
     private void explain(List<SearchNode<S>> farthest, List<String> lines) {
         int fewest = farthest.stream().mapToInt(SearchNode::usedCount).min().orElse(0);
         Map<String, SearchNode<S>> ends = new TreeMap<>();

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Parses a line of the text format: a map from keywords to values. */
+/** Parses a line of a history file in EDN: a map from keywords to values. */
 final class EdnLine {
     private static final int DEEPEST = 64;
 

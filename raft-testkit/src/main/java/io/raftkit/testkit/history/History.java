@@ -68,7 +68,7 @@ public final class History {
                 .toList());
     }
 
-    /** This history with the unknown outcomes resolved by the log. */
+    /** This history with each unknown outcome set to committed if {@code order} has the operation, else to failed. */
     public History resolvedBy(CommitOrder order) {
         return new History(operations.stream()
                 .map(operation -> operation.outcome() == Outcome.UNKNOWN
@@ -95,7 +95,7 @@ public final class History {
         return parse(Files.readString(file));
     }
 
-    /** Formats this history. */
+    /** Formats this history in the text format that {@link #parse} reads. */
     public String toText() {
         return new HistoryWriter().write(this);
     }

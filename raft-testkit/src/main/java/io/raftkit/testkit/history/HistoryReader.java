@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Parses the text format. */
+/** Parses the text format of a {@link History}: one event a line, in EDN. */
 final class HistoryReader {
     private static final Set<String> KNOWN = Set.of(
             "process",

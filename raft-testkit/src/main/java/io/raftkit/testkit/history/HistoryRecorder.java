@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>A failed command had no effect if {@link RaftException#retry} is {@code SAFE}; after any other failure its outcome
- * is unknown. A failed query never had an effect. So retry a command within one call only if each earlier attempt
- * failed safely.
+ * is unknown. A failed query never had an effect. So retry a command within one recorded operation only if each earlier
+ * attempt failed with {@code SAFE}.
  */
 public final class HistoryRecorder {
     private final AtomicLong numbers = new AtomicLong();
@@ -81,7 +81,7 @@ public final class HistoryRecorder {
 
     /**
      * All operations so far. Pending ones have an unknown outcome. If a completed operation has seen the effect of
-     * another one, that one is included.
+     * another operation, the history includes both.
      */
     public History history() {
         Map<Long, Operation> ended = new HashMap<>();
@@ -136,17 +136,17 @@ public final class HistoryRecorder {
             begun.add(this);
         }
 
-        /** The operation succeeded with this output. */
+        /** Records that the operation succeeded with this output. */
         public void ok(@Nullable Object output) {
             end.compareAndSet(null, ended(Outcome.OK, output));
         }
 
-        /** The operation certainly had no effect. */
+        /** Records that the operation certainly had no effect. */
         public void failed() {
             end.compareAndSet(null, ended(Outcome.FAILED, null));
         }
 
-        /** The operation may have had an effect, or may still have one. */
+        /** Records that the operation may have had an effect, or may still have one. */
         public void unknown() {
             end.compareAndSet(null, ended(Outcome.UNKNOWN, null));
         }

@@ -97,8 +97,8 @@ final class HistoryWriter {
     }
 
     /**
-     * An operation with an input that returns false has changed nothing. It is written as {@code :fail}, so that other
-     * checkers may ignore it.
+     * The {@code :type} of an operation's completion. An operation that has an input and returns false has changed
+     * nothing. It is written as {@code :fail}, so that other checkers may ignore it.
      */
     private static String type(Operation operation) {
         return switch (operation.outcome()) {

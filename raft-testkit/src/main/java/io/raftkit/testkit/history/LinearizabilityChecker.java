@@ -45,7 +45,8 @@ public final class LinearizabilityChecker<S> implements Checker {
     }
 
     /**
-     * Returns a checker that resolves unknown outcomes by the log: an operation took effect if the log contains it.
+     * Returns a checker that resolves unknown outcomes by the Raft log: such an operation took effect if and only if
+     * {@code log} contains it.
      */
     public LinearizabilityChecker<S> resolving(CommitOrder log) {
         return new LinearizabilityChecker<>(model, limits, log, null);

@@ -44,15 +44,16 @@ final class LinearizationProblem {
         twins = twins();
     }
 
-    /** All operations, in the order of the log if there is one. */
+    /** The problem of ordering all {@code operations}; if {@code order} is given, they must follow the Raft log. */
     static LinearizationProblem of(List<Operation> operations, Model<?> model, @Nullable CommitOrder order) {
         return new LinearizationProblem(operations, List.of(), Operation.NEVER, model, order);
     }
 
     /**
-     * Some operations up to the time {@code end}, and others relaxed.
+     * The problem in which {@code kept} operations keep their times, and {@code relaxed} ones may take effect at any
+     * time, or not at all.
      *
-     * @param kept operations invoked no later than {@code end}; those that had returned are required
+     * @param kept operations invoked no later than {@code end}; those that had succeeded by then are required
      */
     static LinearizationProblem relaxed(
             List<Operation> kept, List<Operation> relaxed, long end, Model<?> model, @Nullable CommitOrder order) {
@@ -105,7 +106,7 @@ final class LinearizationProblem {
         return operations.get(i);
     }
 
-    /** The operation that must take effect before this one, or -1. */
+    /** The position of the required operation that precedes required operation {@code i} in the log, or -1. */
     int after(int i) {
         return after.length == 0 ? -1 : after[i];
     }
@@ -125,7 +126,7 @@ final class LinearizationProblem {
         return optional.get(i).invoked;
     }
 
-    /** The equal optional operation that must be used first, or -1. */
+    /** The position of the equal optional operation that must be used before optional operation {@code i}, or -1. */
     int twin(int i) {
         return twins[i];
     }

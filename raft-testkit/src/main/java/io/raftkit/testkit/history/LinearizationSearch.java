@@ -92,17 +92,17 @@ final class LinearizationSearch<S> {
         return steps;
     }
 
-    /** If there is no order, the earliest time that no partial linearization passes. */
+    /** If there is no order, the earliest time by which the operations that had returned cannot all be ordered. */
     long barrier() {
         return barrier;
     }
 
-    /** The partial linearizations with the most required operations. */
+    /** The visited nodes in which the most required operations have taken effect; at most {@link #MOST_NOTED}. */
     List<SearchNode<S>> farthest() {
         return farthest;
     }
 
-    /** The result. */
+    /** The result of the last {@link #run}. */
     End end() {
         return end;
     }
@@ -186,8 +186,8 @@ final class LinearizationSearch<S> {
     }
 
     /**
-     * Collects the required operations that may come next, or only a read if one is possible. Returns the earliest
-     * return time of the remaining operations: the next operation must have been invoked by then.
+     * Adds to {@link #next} a node for each required operation that may come next, or only for a read if one may.
+     * Returns the earliest return time of the remaining operations: the next operation must have been invoked by then.
      */
     private long candidates(SearchNode<S> from) {
         PartialLinearization<S> at = from.configuration();

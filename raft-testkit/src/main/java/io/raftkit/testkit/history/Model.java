@@ -41,7 +41,7 @@ public interface Model<S> {
         return operation.call().key();
     }
 
-    /** Whether a call never changes the state, which makes the search faster. */
+    /** Whether a call never changes the state; false by default. Returning true for reads speeds up the search. */
     default boolean isRead(Call call) {
         return false;
     }

@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Models of common objects. Operations with different keys apply to different objects; without keys there is one
  * object.
  *
- * <p>If an operation returns its effect (whether an element was there, the new sum), the output is checked. If it
- * returns null, nothing is checked.
+ * <p>The output of an add, remove or delete (whether an element was there, the new sum) is checked unless it is null.
  */
 public final class Models {
     private Models() {}
@@ -180,7 +179,7 @@ public final class Models {
             };
         }
 
-        /** The output must contain every element once, in any order. */
+        /** Whether a read returned every element of {@code state} once, in any order; true if its output is unknown. */
         private static boolean isAnswer(Set<@Nullable Object> state, Operation operation) {
             if (operation.outcome() != Operation.Outcome.OK) {
                 return true;

@@ -58,7 +58,7 @@ public record Operation(
         }
     }
 
-    /** Whether {@code answer} can be the output: it is, or the output is unknown. */
+    /** Whether {@code answer} equals the output; always true if the outcome is not {@link Outcome#OK}. */
     public boolean allows(@Nullable Object answer) {
         return outcome != Outcome.OK || Objects.equals(output, Values.of(answer));
     }

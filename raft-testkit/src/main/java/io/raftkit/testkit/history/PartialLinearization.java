@@ -4,8 +4,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operations that have taken effect, and the resulting state. Two orders that lead to the same partial
- * linearization have the same continuations, so only one is explored (Lowe's memoisation).
+ * The required operations of a {@link LinearizationProblem} that have taken effect, and the resulting state. Two orders
+ * that lead to the same partial linearization have the same continuations, so only one is explored (Lowe's
+ * memoisation).
  *
  * <p>Operations are bits, in the order of their invocation. Leading words of ones and trailing words of zeros are not
  * stored, so the size depends on the number of concurrent operations, not on that of all.
@@ -25,7 +26,7 @@ final class PartialLinearization<S> {
         this.hash = 31 * (31 * Arrays.hashCode(words) + firstWord) + state.hashCode();
     }
 
-    /** No operation has taken effect. */
+    /** The partial linearization in which no operation has taken effect. */
     static <S> PartialLinearization<S> initial(S state) {
         return new PartialLinearization<>(0, new long[0], state);
     }
@@ -39,7 +40,7 @@ final class PartialLinearization<S> {
         return new PartialLinearization<>(firstWord, words, next);
     }
 
-    /** One more operation, with another state. */
+    /** A copy in which {@code operation} has also taken effect, with the state {@code next}. */
     PartialLinearization<S> with(int operation, S next) {
         int word = (operation >> 6) - firstWord;
         long[] more = Arrays.copyOf(words, Math.max(words.length, word + 1));

@@ -9,7 +9,7 @@ import java.util.function.Function;
 /**
  * Draws operations as bars, one a line, sorted by their invocation. Overlapping bars are concurrent operations; their
  * lengths have no other meaning. A bar without an end belongs to an operation that did not return before the end of the
- * drawing. If an operation is too long to stand beside its bar, all bars are below their operations.
+ * drawing. If the text of an operation is too long to stand beside its bar, every bar is drawn below its text.
  */
 final class Timeline {
     private static final int MOST_LINES = 40;

@@ -39,7 +39,10 @@ final class Values {
         return text(value, Values::quote);
     }
 
-    /** Formats a value for reports: like EDN, but strings with double quotes, such as JSON, are between single ones. */
+    /**
+     * Formats a value for reports: like EDN, but a string that contains double quotes, such as JSON, is put in single
+     * quotes unless it contains a single quote or a control character.
+     */
     static String shown(@Nullable Object value) {
         return text(value, (text, string) -> {
             if (string.indexOf('"') >= 0

@@ -12,7 +12,7 @@ public final class Verdict {
         LINEARIZABLE,
         /** There is certainly no valid order. */
         NOT_LINEARIZABLE,
-        /** The search reached its limits before it was certain. */
+        /** The checker could not decide, for example because its search reached its limits. */
         UNDECIDED
     }
 
@@ -52,7 +52,7 @@ public final class Verdict {
         return Optional.ofNullable(why).map(Counterexample::key);
     }
 
-    /** The shortest prefix of that object's history that is not linearizable; empty if there is none. */
+    /** The operations on the object of {@link #key} up to the violation; empty if no violation was found. */
     public List<Operation> prefix() {
         return why == null ? List.of() : why.prefix();
     }

@@ -11,7 +11,10 @@ public interface Vocabulary {
     /** The call that a query stands for. */
     Call query(Bytes query);
 
-    /** The output of a call: null, a boolean, an integer, a string, or a list of these. */
+    /**
+     * Converts {@code answer}, the state machine's result for {@code call}, to an output: null, a boolean, an integer,
+     * a string, or a list of these.
+     */
     @Nullable
     Object answer(Call call, Bytes answer);
 }

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 
 /**
  * Checks the configurations in a log (§6, diss. 4.1, 4.3): any majority of one overlaps with any majority of the next;
- * all but the last are committed; and the server uses the last, committed or not.
+ * all but the last are committed; and the server uses the last configuration, committed or not.
  */
 final class ConfigurationInvariants {
     private ConfigurationInvariants() {}

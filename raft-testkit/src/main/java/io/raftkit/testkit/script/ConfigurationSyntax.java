@@ -58,8 +58,8 @@ final class ConfigurationSyntax {
 
     /**
      * Applies changes to a configuration: {@code +n4} adds a server, {@code -n2} removes one, {@code n3=learner},
-     * {@code n3:elsewhere}, {@code n3^5} and {@code n3/8830} change one, and {@code lease 500} sets the lease of the
-     * cluster.
+     * {@code n3:elsewhere}, {@code n3^5} and {@code n3/8830} change one, and {@code lease 500} sets the leader lease in
+     * milliseconds.
      *
      * @param incarnations the incarnation of each server's disk
      * @throws IllegalArgumentException if a word cannot be parsed, or names a server that is not a member

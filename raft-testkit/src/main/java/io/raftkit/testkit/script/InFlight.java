@@ -10,7 +10,10 @@ import io.raftkit.model.NodeId;
  * @param cluster the sender's cluster
  */
 record InFlight(NodeId from, NodeId to, ClusterId cluster, Message message) {
-    /** Whether a server of cluster {@code other} accepts it: both are in the same cluster, or one is in none yet. */
+    /**
+     * Whether a server of cluster {@code other} accepts this message: sender and receiver are in the same cluster, or
+     * one of them is in no cluster yet.
+     */
     boolean isOf(ClusterId other) {
         boolean eitherIsNew = cluster.equals(ClusterId.NONE) || other.equals(ClusterId.NONE);
         return eitherIsNew || cluster.equals(other);

@@ -23,12 +23,15 @@ final class MessageFormatter implements Message.Visitor<String> {
         return message.accept(new MessageFormatter());
     }
 
-    /** For example {@code 3@2 4@2(n1 n2 n4)}, where the second entry is a configuration. */
+    /**
+     * Formats entries as {@code index@term}, for example {@code 3@2 4@2(n1 n2 n4)}, where the second entry is a
+     * configuration.
+     */
     static String ids(List<LogEntry> entries) {
         return ids(entries, MessageFormatter::id);
     }
 
-    /** For example {@code 3@2 4@2}. */
+    /** Formats entries as {@code index@term} only, for example {@code 3@2 4@2}. */
     static String plainIds(List<LogEntry> entries) {
         return ids(entries, entry -> entry.id().toString());
     }
@@ -37,7 +40,7 @@ final class MessageFormatter implements Message.Visitor<String> {
         return entries.isEmpty() ? "empty" : entries.stream().map(id).collect(Collectors.joining(" "));
     }
 
-    /** The first entry of a log is always a configuration, and is not shown as one. */
+    /** The id of an entry, followed by its members if it is a configuration other than the initial one at index 1. */
     private static String id(LogEntry entry) {
         boolean isChange = entry.type() == EntryType.CONFIGURATION && entry.index() > 1;
         return entry.id() + (isChange ? ConfigurationSyntax.of(Configuration.decode(entry.payload())) : "");
@@ -200,12 +203,12 @@ final class MessageFormatter implements Message.Visitor<String> {
                 + nonce("echo", message.echo());
     }
 
-    /** The last digits, which are enough to distinguish nonces in a script; nothing if there is no nonce. */
+    /** Formats the last three digits of a nonce, enough to tell nonces apart in a script; empty if it is 0. */
     private static String nonce(String name, long value) {
         return value == 0 ? "" : ", " + name + " " + value % 1_000;
     }
 
-    /** The first digits, which are enough to distinguish incarnations in a script. */
+    /** The first four hex digits of an incarnation, which are enough to distinguish incarnations in a script. */
     static String of(Incarnation incarnation) {
         return incarnation.value().toString().substring(0, SHORT);
     }

@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Selects messages in flight by receiver, sender, type and number, the oldest first.
+ * Selects messages in flight by receiver, sender and type, the oldest first, up to a maximum count.
  *
  * <pre>
  *   n1 n2 from n3 AppendEntries 1

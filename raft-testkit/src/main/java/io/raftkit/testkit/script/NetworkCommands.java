@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** The commands that deliver, delay, drop, duplicate and forge messages. */
+/** The script commands that deliver, delay, drop, duplicate and forge messages. */
 final class NetworkCommands {
     private static final int MOST_ROUNDS = 1_000;
 
@@ -49,7 +49,7 @@ final class NetworkCommands {
         return verbs;
     }
 
-    /** Fails if no message is selected, because that is a mistake in the script. */
+    /** Applies {@code action} to the messages that {@code words} select. Throws if there are none: a script error. */
     private List<InFlight> some(List<String> words, Function<MessageSelection, List<InFlight>> action) {
         Set<NodeId> ids = servers.all().stream().map(ScriptedServer::id).collect(Collectors.toSet());
         List<InFlight> messages = action.apply(MessageSelection.parse(words, ids));
@@ -79,7 +79,7 @@ final class NetworkCommands {
         }
     }
 
-    /** Syncs all disks and delivers all messages once; returns false if there was nothing to do. */
+    /** Syncs these servers' disks and delivers the messages among them once; false if there was nothing to do. */
     boolean exchange(Collection<ScriptedServer> among) {
         boolean hasWritten = false;
         for (ScriptedServer server : among) {

@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 
 /**
  * Checks that a leader is elected, and an entry committed, by a majority of the voters; in a joint configuration by a
- * majority of both halves (§5.2, §6). A vote or acknowledgement counts only for the incarnation that the configuration
- * names.
+ * majority of both the old and the new voters (§5.2, §6). A vote or acknowledgement counts only for the incarnation
+ * that the configuration names.
  */
 final class QuorumInvariants {
     /** A server that voted for a candidate, or acknowledged entries of a leader. */
@@ -43,7 +43,10 @@ final class QuorumInvariants {
         acknowledged.merge(new Supporter(from, response.sender(), to, response.term()), index, Math::max);
     }
 
-    /** Checks a step of a server against the configuration that it used before the step. */
+    /**
+     * If a server has become leader or, as leader, advanced its commit index since its previous status, checks that it
+     * had a majority of the configuration in that status.
+     */
     void stepped(NodeStatus status, ScriptedDisk disk) {
         NodeStatus before = last.put(status.id(), status);
         if (before == null || !status.isLeader()) {
