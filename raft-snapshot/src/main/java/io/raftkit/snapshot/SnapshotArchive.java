@@ -27,8 +27,8 @@ public final class SnapshotArchive {
     private SnapshotArchive() {}
 
     /**
-     * The file of the newest snapshot in the directory of a {@link FileSnapshotStore}. Its header and trailer are
-     * intact; its chunks are not verified. Does not change the directory.
+     * The newest snapshot file with an intact header and trailer in the directory of a {@link FileSnapshotStore}. Its
+     * chunks are not verified. Does not change the directory.
      */
     public static Optional<Path> newest(Path directory) throws IOException {
         for (Path file : new SnapshotFiles(directory).newestFirst()) {
@@ -82,7 +82,8 @@ public final class SnapshotArchive {
     }
 
     /**
-     * Opens the state in a file. The stream verifies the checksum of each byte before it returns it.
+     * Opens the state in a snapshot file. The stream verifies each chunk before it returns any of its bytes, and each
+     * hard-linked state file before it returns the last byte.
      *
      * @throws IOException if the file is damaged or not a snapshot; the stream throws it, too
      */
@@ -123,7 +124,7 @@ public final class SnapshotArchive {
 
     /**
      * Copies a file durably and verifies the copy. The copy has a temporary name until it is verified, and is deleted
-     * if that fails. It is a single file, also if the snapshot has linked files.
+     * if that fails. It is a single file, even if the snapshot keeps parts of its state in separate, hard-linked files.
      *
      * @param to the new file, which must not exist
      * @param copied called repeatedly with the number of verified state bytes in the copy

@@ -18,7 +18,7 @@ public enum SnapshotCompression {
         this.codec = codec;
     }
 
-    /** Throws if the library is missing. */
+    /** Returns the codec. Throws if it needs the zstd library and that is missing. */
     ChunkCodec codec() {
         codec.require();
         return codec;

@@ -30,7 +30,7 @@ final class SnapshotFileWriter implements SnapshotStore.Writer, LinkedFiles.User
 
     /** Notified when a file is complete or closed. */
     interface Completion {
-        /** The file is complete and durable: gives it its final name. */
+        /** Gives the complete and durable {@code file} its final name. */
         void publish(Path file, Snapshot snapshot) throws IOException;
 
         /** Nothing more is written to the file. */

@@ -46,7 +46,10 @@ final class SnapshotFiles {
     private static final String CHECKPOINT = "checkpoint";
     private static final String FILES = ".files";
 
-    /** Matches a directory of linked files. Group 1 is the snapshot's name, group 2 its suffix while incomplete. */
+    /**
+     * Matches a directory of {@link LinkedFiles}. Group 1 is the snapshot's file name, group 2 the suffix of that name
+     * while the snapshot is incomplete.
+     */
     private static final Pattern LINKED =
             Pattern.compile("(" + COMPLETE.pattern() + ")(?:\\.\\p{XDigit}{16}|(\\.part|\\.\\d+\\.tmp))\\.files");
 
@@ -98,7 +101,10 @@ final class SnapshotFiles {
         return Files.notExists(file) ? Bytes.EMPTY : Bytes.wrap(Files.readAllBytes(file));
     }
 
-    /** Saves the note. An empty note deletes the file, which also works on a full disk. */
+    /**
+     * Saves the note, which marks a replica whose state has diverged. An empty note deletes the file, which also works
+     * on a full disk.
+     */
     void writeNote(Bytes note) throws IOException {
         if (note.isEmpty()) {
             DurableFiles.delete(directory.resolve(NOTE));
@@ -141,7 +147,7 @@ final class SnapshotFiles {
         return DirectoryLock.take(directory.resolve("snapshots.lock"));
     }
 
-    /** The node that wrote the newest snapshot, among those that name one. */
+    /** The owner (group and node) in the newest snapshot whose header names an owner. */
     Optional<SnapshotHeader.Owner> owner() throws IOException {
         for (Path file : newestFirst()) {
             try (FileChannel channel = FileChannel.open(file, READ)) {
@@ -185,17 +191,17 @@ final class SnapshotFiles {
         return directory.resolve(name(lastIncluded) + ".part");
     }
 
-    /** The directory for the linked files of a file that is being written or received. */
+    /** The directory for the {@link LinkedFiles} of a snapshot file that is being written or received. */
     static Path draft(Path file) {
         return file.resolveSibling(file.getFileName() + FILES);
     }
 
-    /** The directory for the linked files of a complete snapshot, beside {@code file}. */
+    /** The directory for the {@link LinkedFiles} of a complete snapshot, beside {@code file}. */
     static Path linked(Path file, LogId lastIncluded, long id) {
         return file.resolveSibling(name(lastIncluded) + "." + HexFormat.of().toHexDigits(id) + FILES);
     }
 
-    /** Deletes a directory of linked files, if it exists. */
+    /** Deletes a directory of {@link LinkedFiles} with its content, if it exists. */
     static void deleteWithFiles(Path linked) throws IOException {
         if (Files.isDirectory(linked, LinkOption.NOFOLLOW_LINKS)) {
             try (Stream<Path> entries = Files.list(linked)) {
@@ -209,7 +215,7 @@ final class SnapshotFiles {
         }
     }
 
-    /** Maps each directory of linked files to its snapshot file, which may no longer exist. */
+    /** Maps each directory of {@link LinkedFiles} to its snapshot file, which may no longer exist. */
     Map<Path, Path> linked() throws IOException {
         Map<Path, Path> found = new LinkedHashMap<>();
         for (Path each : list(LINKED, Comparator.naturalOrder())) {
@@ -234,7 +240,7 @@ final class SnapshotFiles {
         return list(COMPLETE, Comparator.reverseOrder());
     }
 
-    /** Deletes the temporary files of interrupted snapshots, except {@code spare}. */
+    /** Deletes the temporary files of interrupted snapshots, except the files in {@code spare}. */
     void deleteTemporary(Set<Path> spare) throws IOException {
         for (Path file : list(TEMPORARY, Comparator.naturalOrder())) {
             if (!spare.contains(file)) {

@@ -24,7 +24,7 @@ final class SnapshotFormat {
     /**
      * A file with an intact header, trailer and length. Its chunks are not verified yet.
      *
-     * @param inChunks the description of the state without its linked files
+     * @param inChunks the description of the state without its {@link LinkedFiles}
      * @param chunks the positions of the chunks
      * @param linked null if the chunks hold the whole state
      */

@@ -23,10 +23,11 @@ import org.jspecify.annotations.Nullable;
  * The header of a snapshot file. It consists of numbered sections, so that later versions can add some.
  *
  * @param codec the encoding of its chunks
- * @param announced the complete snapshot, if it is received from another server; null for a snapshot of this server's
- *     state
+ * @param announced the snapshot's size and checksum as announced by the server that sends it; null for a snapshot of
+ *     this server's state
  * @param owner the server that wrote the file; null if no server did, or one of an earlier version
- * @param incarnation that of the server's log; unknown if a tool, a restore or an earlier version wrote the file
+ * @param incarnation the {@link Incarnation} of the server's log; unknown if a tool, a restore or an earlier version
+ *     wrote the file
  * @param origin the group of a backup; null for other files, and backups of earlier versions
  * @param crc the checksum of the header
  * @param length its length in bytes

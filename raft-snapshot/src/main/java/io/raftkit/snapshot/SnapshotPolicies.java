@@ -63,12 +63,12 @@ public final class SnapshotPolicies {
         return since -> false;
     }
 
-    /** Takes a snapshot when both policies are due. */
+    /** Takes a snapshot when both policies ask for one. */
     public static SnapshotPolicy and(SnapshotPolicy first, SnapshotPolicy second) {
         return since -> first.isDue(since) && second.isDue(since);
     }
 
-    /** Takes a snapshot when either policy is due. */
+    /** Takes a snapshot when either policy asks for one. */
     public static SnapshotPolicy or(SnapshotPolicy first, SnapshotPolicy second) {
         return since -> first.isDue(since) || second.isDue(since);
     }

@@ -32,7 +32,7 @@ final class StateInput extends InputStream implements FileLinks.Input, LinkedFil
     private final long start;
     private long position;
 
-    /** The first linked file that ends after {@link #position}, and its channel once it is open. */
+    /** The index in {@link #parts} of the first linked file that ends after {@link #position}. */
     private int nextPart;
 
     private volatile @Nullable FileChannel partChannel;
@@ -76,7 +76,7 @@ final class StateInput extends InputStream implements FileLinks.Input, LinkedFil
         return linked != null;
     }
 
-    /** Lets {@link #link} skip reading the files, because they were just verified. */
+    /** Lets {@link #link} skip reading the {@link LinkedFiles}, because they were just verified. */
     void linkUnread() {
         linksUnread = true;
     }
@@ -109,7 +109,7 @@ final class StateInput extends InputStream implements FileLinks.Input, LinkedFil
         }
     }
 
-    /** The number of bytes up to the next linked file; not positive within one. */
+    /** The bytes before the next linked file begins; not positive within one, {@code Long.MAX_VALUE} after the last. */
     private long beforePart() {
         return nextPart < parts.size() ? parts.get(nextPart).offset() - position : Long.MAX_VALUE;
     }

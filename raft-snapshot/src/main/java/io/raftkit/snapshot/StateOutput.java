@@ -15,12 +15,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Writes a state as chunks and {@link LinkedFiles}. The files are in a draft directory until {@link #finish}. */
+/**
+ * Writes a state as chunks and {@link LinkedFiles}. The linked files are in a temporary directory until
+ * {@link #finish}.
+ */
 final class StateOutput extends OutputStream implements FileLinks.Output, LinkedFiles.User {
     private final ChunkOutput chunks;
     private final Path draft;
 
-    /** Random, because the snapshot may replace one with the same name, whose files must stay until then. */
+    /**
+     * Part of the name of the directory of {@link LinkedFiles}. Random, because this snapshot may replace one with the
+     * same name, whose files must stay until then.
+     */
     private final long id = ThreadLocalRandom.current().nextLong();
 
     private final Path directory;
@@ -41,7 +47,10 @@ final class StateOutput extends OutputStream implements FileLinks.Output, Linked
         this.isLinking = allowsFiles();
     }
 
-    /** Whether the feature level allows linked files. Below level 2, older releases must be able to read snapshots. */
+    /**
+     * Whether the cluster's feature level allows {@link LinkedFiles}. Below level 2, older releases must be able to
+     * read snapshots.
+     */
     boolean allowsFiles() {
         return chunks.metadata().configuration().levels().features() >= Levels.REVISED_RULES;
     }
@@ -85,21 +94,21 @@ final class StateOutput extends OutputStream implements FileLinks.Output, Linked
         return isLinking;
     }
 
-    /** The name for the next file, in a directory that exists. */
+    /** Returns the path for the next linked file, after creating the temporary directory for it. */
     Path nextFile() throws IOException {
         hasDraft = true;
         DurableFiles.createDirectories(draft);
         return LinkedFiles.file(draft, parts.size());
     }
 
-    /** Deletes the files, unless they have their final name. */
+    /** Deletes the temporary directory of {@link LinkedFiles}, unless {@link #finish} has renamed it. */
     void deleteDraft() throws IOException {
         if (hasDraft) {
             SnapshotFiles.deleteWithFiles(draft);
         }
     }
 
-    /** Appends {@link #nextFile}, which is complete and synced. */
+    /** Appends the file at {@link #nextFile} to the state. The file must be complete and synced. */
     void add(FileLinks.Content content) {
         parts.add(new LinkedFiles.Part(position(), content));
         stateCrcThen = Crc32c.combined(stateCrc(), content.crc32c(), content.length());
@@ -121,7 +130,7 @@ final class StateOutput extends OutputStream implements FileLinks.Output, Linked
         return new Snapshot(chunks.metadata(), position(), stateCrc());
     }
 
-    /** Makes everything durable, and gives the directory of the files its final name. */
+    /** Makes everything durable, and gives the directory of {@link LinkedFiles}, if any, its final name. */
     Snapshot finish() throws IOException {
         if (parts.isEmpty()) {
             chunks.finish(ByteBuffer.allocate(0));

@@ -128,7 +128,10 @@ final class ClusterEndpoint {
         return value.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Runs an administrative action, and returns when it is complete. */
+    /**
+     * Runs the action {@code revoke}, {@code transfer}, {@code remove} or {@code confirm}, and returns when it is
+     * complete.
+     */
     @WriteOperation
     public Map<String, Object> change(@Selector String action, String target) throws InterruptedException {
         if (isOnlyEnabled) {

@@ -27,8 +27,8 @@ final class ClusterLink implements AutoCloseable {
     static final String APPLICATION = "application";
 
     /**
-     * The application version that introduces that state machine. It gets no commands before all members have it, so a
-     * rolling upgrade can add it.
+     * The application version that introduces the application's state machine. The state machine gets no commands
+     * before all members have it, so a rolling upgrade can add it.
      */
     private static final int APPLICATION_SINCE = 1;
 
@@ -43,10 +43,10 @@ final class ClusterLink implements AutoCloseable {
     }
 
     /**
-     * Starts a node, without waiting for others. Coordination is always the first state machine, so the application can
-     * add or remove its own and keep the directory.
+     * Starts a node, without waiting for other members. Coordination is always the first state machine, so the
+     * application can add or remove its own state machine and keep the data directory.
      *
-     * @param isRemoved whether the user has declared that the cluster has no state of the application
+     * @param isRemoved whether to drop any state of the application's state machine; ignored unless {@code own} is null
      * @param settings completes the builder of the server
      */
     static ClusterLink start(
@@ -74,7 +74,7 @@ final class ClusterLink implements AutoCloseable {
         }
     }
 
-    /** Uses the nodes of other processes, without waiting for them. */
+    /** Creates a client of the nodes in other processes, without waiting for a connection. */
     static ClusterLink connect(CoordinationProperties given, @Nullable TlsOptions tls) {
         if (StringUtils.hasText(given.id()) || given.statefulSet() != null) {
             throw SetupException.of(

@@ -8,7 +8,7 @@ import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.actuate.endpoint.web.annotation.EndpointWebExtension;
 
-/** Puts the reason of a refusal into the answer. Spring Boot's own answer to an exception leaves its message out. */
+/** Puts the reason why an action failed into the HTTP response. Spring Boot's own error response omits it. */
 @EndpointWebExtension(endpoint = ClusterEndpoint.class)
 final class ClusterWebEndpoint {
     private static final int METHOD_NOT_ALLOWED = 405;

@@ -40,7 +40,7 @@ import org.springframework.core.env.Environment;
 
 /**
  * Starts a node in this process, or a client of other nodes, unless the application has its own {@link Coordination}.
- * Neither waits for the cluster.
+ * Startup does not wait for the cluster.
  */
 @AutoConfiguration(before = ApplicationAvailabilityAutoConfiguration.class)
 @EnableConfigurationProperties(CoordinationProperties.class)
@@ -76,7 +76,9 @@ public final class CoordinationAutoConfiguration {
         return new RunningJobs(context);
     }
 
-    /** Registered even without a cluster in the properties, because the application may have a server of its own. */
+    /**
+     * Registered even without a cluster in the properties, because the application may have its own {@code RaftServer}.
+     */
     @Bean
     @Lazy(false)
     @ConditionalOnMissingBean(ApplicationAvailability.class)
@@ -145,7 +147,7 @@ public final class CoordinationAutoConfiguration {
             return new CurrentSession(link.application());
         }
 
-        /** A prototype, so that an {@code ObjectProvider} gives the next session after one has ended. */
+        /** Prototype scope, so that an {@code ObjectProvider} returns a new session after the shared one has ended. */
         @Bean(destroyMethod = "")
         @Scope(ConfigurableBeanFactory.SCOPE_PROTOTYPE)
         @ConditionalOnBean(name = "raftkitAccess")

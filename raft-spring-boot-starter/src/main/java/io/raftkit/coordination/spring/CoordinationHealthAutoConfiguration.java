@@ -13,7 +13,7 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.context.annotation.Bean;
 
-/** Adds {@code coordination} to the health of the application. */
+/** Adds the health indicator {@code coordination} to Spring Boot Actuator. */
 @AutoConfiguration(after = CoordinationAutoConfiguration.class)
 @ConditionalOnClass(HealthIndicator.class)
 @ConditionalOnBean(Coordination.class)

@@ -19,17 +19,17 @@ import org.slf4j.LoggerFactory;
  * Lets ShedLock's {@code @SchedulerLock} use the cluster. Each lock is a {@link Lease} of the same name, so {@code
  * lockAtMostFor} and {@code lockAtLeastFor} hold through restarts of the holder, and whatever the wall clocks show.
  *
- * <p>If there is no leader for ten seconds, {@link #lock} throws the reason, and the job does not run.
+ * <p>If there is no leader for ten seconds, {@link #lock} throws an exception, and the job does not run.
  */
 public final class CoordinationLockProvider implements ExtensibleLockProvider {
     private static final Logger LOG = LoggerFactory.getLogger(CoordinationLockProvider.class);
 
-    /** How long the end of a job waits for the cluster. The release goes on after that. */
+    /** How long unlocking waits for the cluster to confirm the release, which then continues in the background. */
     private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(2);
 
     private final Leases leases;
 
-    /** Creates the provider. Do that when the application starts: see {@link Coordination#leases}. */
+    /** Creates the provider. Create it when the application starts: see {@link Coordination#leases}. */
     public CoordinationLockProvider(Coordination coordination) {
         this.leases = coordination.leases();
     }

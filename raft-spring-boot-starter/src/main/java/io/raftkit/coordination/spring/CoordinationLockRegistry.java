@@ -17,7 +17,7 @@ public final class CoordinationLockRegistry implements LockRegistry {
     }
 
     /**
-     * The lock that {@link Coordination#lock} has under the name {@code key.toString()}.
+     * Returns the lock that {@link Coordination#lock} provides for the name {@code key.toString()}.
      *
      * @param key its text has 1 to 1,000 characters, and must be the same in all processes
      */

@@ -11,7 +11,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * The settings below {@code raftkit.coordination}.
  *
- * @param id Id of this instance. It starts a node.
+ * @param id Id of this instance. Setting it starts a node.
  * @param members First members of the cluster, each as id=host:port. The same list on each instance.
  * @param directory Directory for the log and the snapshots of this instance. It must persist across restarts. By
  *     default 'raftkit' in the working directory.
@@ -38,7 +38,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param sessionTimeout How long locks stay held after their process was killed or cut off. From 3 s to 1 hour.
  * @param electionTimeout How long a follower waits for its leader. By default 1 s.
  * @param requestTimeout How long a request waits for its answer. By default 10 s.
- * @param leadership Name of a leadership for which this instance campaigns while the application runs.
+ * @param leadership Name of an application-level leader election in which this instance takes part while the
+ *     application runs.
  * @param readiness Whether the application refuses traffic while its node takes no part in the cluster.
  * @param replicateBean Whether the node replicates a StateMachine bean. Set it to false if your own node uses the bean.
  *     False drops the state of a bean that was replicated before.
@@ -84,7 +85,7 @@ record CoordinationProperties(
      *
      * @param bundle Name of an SSL bundle with a key store and a trust store, instead of the three files.
      * @param certificate File or resource with the certificate of this instance.
-     * @param key File or resource with its private key. By default that of the certificate.
+     * @param key File or resource with its private key. By default the certificate's file or resource.
      * @param trust File or resource with the certificates of the authorities that sign those of all instances.
      */
     record Tls(
@@ -97,7 +98,8 @@ record CoordinationProperties(
      * The pods of a StatefulSet of Kubernetes.
      *
      * @param service Name of the headless service.
-     * @param voters Number of pods that begin the cluster. Further pods join it without a vote. Do not change it later.
+     * @param voters Number of pods that form the initial cluster. Further pods join it without a vote. Do not change it
+     *     later.
      * @param port Port on which the nodes talk to each other.
      * @param hostName Name of this pod. By default the environment variable HOSTNAME.
      */

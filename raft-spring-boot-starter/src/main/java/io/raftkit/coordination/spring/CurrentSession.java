@@ -17,7 +17,7 @@ final class CurrentSession implements AutoCloseable {
         this.access = access;
     }
 
-    /** Waits for the cluster, for up to the request timeout, if no session is open. */
+    /** Returns the shared session. If none is open, opens one and waits for up to the request timeout. */
     Session get() {
         try {
             return openOrReuse().join();

@@ -16,8 +16,8 @@ import org.springframework.core.Ordered;
 import org.springframework.core.PriorityOrdered;
 
 /**
- * Stops leader tasks before the first bean is destroyed, if the context fails while it starts. Spring then publishes no
- * event on which {@link ShutdownOrder} could act.
+ * Calls {@link Coordination#closeCandidacies} to stop leader-only tasks before the first bean is destroyed, if the
+ * context fails while it starts. Spring then publishes no event on which {@link ShutdownOrder} could act.
  */
 final class FailedStart implements DestructionAwareBeanPostProcessor, PriorityOrdered, ApplicationContextAware {
     private static final String PROBE = FailedStart.class.getName() + ".probe";

@@ -93,8 +93,8 @@ final class FailureWatch implements DestructionAwareBeanPostProcessor, Applicati
     }
 
     /**
-     * Reports a failure if the client closes itself, which it does on its own thread. A close by the application is not
-     * a failure.
+     * Reports a failure if the client closes itself, which it does on its own thread when its cluster no longer exists.
+     * A close by the application is not a failure.
      */
     private static Supplier<Optional<Throwable>> endOf(RaftClient client) {
         AtomicReference<Optional<Throwable>> end = new AtomicReference<>(Optional.empty());

@@ -31,7 +31,10 @@ record HealthProbe(boolean isUp, Map<String, String> details) {
         return server.isPresent() ? of(server.get().node()) : read(coordination);
     }
 
-    /** Each kind of risk is a detail, such as {@code risk.snapshots_fail}, and does not change the status. */
+    /**
+     * Returns a node's health. Each kind of {@link RaftNode#risks risk} adds an entry to the details, such as
+     * {@code risk.snapshots_fail}, but does not change the status.
+     */
     static HealthProbe of(RaftNode node) {
         HealthProbe health = of(node.health());
         Map<String, String> details = new LinkedHashMap<>(health.details());

@@ -8,8 +8,8 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Campaigns for a leadership while the application context runs, and publishes {@link Gained} and {@link Lost}. The
- * property {@code raftkit.coordination.leadership} creates one; declare further ones as beans.
+ * Campaigns for a {@link Leadership} while the application context runs, and publishes {@link Gained} and {@link Lost}.
+ * The property {@code raftkit.coordination.leadership} creates one election; declare further elections as beans.
  *
  * <p>The two events alternate, on the thread of the candidacy: see {@link Leadership.Listener}.
  */
@@ -38,7 +38,7 @@ public final class LeaderElection implements SmartLifecycle {
         this.events = events;
     }
 
-    /** Whether this instance is certain to lead. It sends no message. */
+    /** Whether this instance is certain to hold the {@link Leadership} now. The check is local. */
     public boolean isLeader() {
         Candidacy present = candidacy;
         return present != null && present.isLeader();

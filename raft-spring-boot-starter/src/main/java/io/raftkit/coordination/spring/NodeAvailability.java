@@ -17,7 +17,8 @@ import org.springframework.boot.availability.ReadinessState;
 
 /**
  * Reports the application as not live or not ready when its node is not. The states are computed on demand, because
- * published events would race with Spring Boot's startup events, and overwrite the application's own.
+ * published events would race with Spring Boot's startup events, and overwrite the states that the application
+ * publishes.
  */
 final class NodeAvailability extends ApplicationAvailabilityBean {
     private static final Logger LOG = LoggerFactory.getLogger(NodeAvailability.class);
@@ -62,7 +63,10 @@ final class NodeAvailability extends ApplicationAvailabilityBean {
         return super.getLastChangeEvent(type);
     }
 
-    /** A rolling restart must not go on to the next instance before this one has its vote again. */
+    /**
+     * Whether to report readiness. A learner that is catching up does not become ready, so that a rolling restart does
+     * not go on to the next instance before this one is a voter again.
+     */
     private boolean isReady(RaftServer server) {
         // Report ready while waiting for other members: Kubernetes creates a missing pod only while all lower-numbered
         // pods are ready.

@@ -25,20 +25,20 @@ final class NodeProperties {
     private static final Logger LOG = LoggerFactory.getLogger(NodeProperties.class);
     private static final Pattern POD = Pattern.compile("([^.]+)-([0-9]{1,6})(?:\\..*)?");
 
-    /** The properties that are not named like the setting of the server. */
+    /** Maps a server setting to the name of its property, where the two differ. */
     private static final Map<String, String> RENAMED =
             Map.of("tlsCert", "tls.certificate", "tlsKey", "tls.key", "tlsTrust", "tls.trust");
 
     /**
-     * How long a non-voting pod may be silent before it is removed. Longer than a pod restart, because a pod that is
-     * rolled back to 0.3.0 cannot rejoin.
+     * How long a non-voting pod may be unresponsive before it is removed. Longer than a pod restart, because a pod that
+     * is rolled back to 0.3.0 cannot rejoin.
      */
     private static final Duration REMOVE_PODS_AFTER = Duration.ofMinutes(5);
 
     private NodeProperties() {}
 
     /**
-     * The settings by the names of their properties. Later entries override earlier entries.
+     * Returns the server's settings, keyed by property name, in the order in which they must be applied.
      *
      * @param hostName the environment variable HOSTNAME
      */
@@ -92,7 +92,9 @@ final class NodeProperties {
         put(all, "plain-text", given.plainText() && given.tls() == null);
     }
 
-    /** Whether a removed pod can rejoin without an administrator. Only then are silent pods removed by default. */
+    /**
+     * Whether a removed pod can rejoin without an administrator. Only then are unresponsive pods removed by default.
+     */
     private static boolean canRejoin(CoordinationProperties given) {
         boolean lacksToken =
                 Stream.of(given.joinTokenFile(), given.adminTokenFile()).noneMatch(StringUtils::hasText)
@@ -134,7 +136,10 @@ final class NodeProperties {
         return "raftkit";
     }
 
-    /** The pod {@code billing-1} has that id, and the address {@code billing-1.SERVICE:PORT}. */
+    /**
+     * Derives this pod's settings from its host name: pod {@code billing-1} gets the id {@code billing-1} and the
+     * address {@code billing-1.SERVICE:PORT}.
+     */
     private static void addPod(
             CoordinationProperties.StatefulSet pods, @Nullable String hostName, Map<String, String> all) {
         String service = SetupException.require(pods.service(), "stateful-set.service", "the headless service");
@@ -191,7 +196,7 @@ final class NodeProperties {
         });
     }
 
-    /** The property for a setting of the server. */
+    /** The full name of the Spring property for a setting of the server. */
     static String nameOf(String setting) {
         String dashed = setting.replaceAll("(?=[A-Z])", "-").toLowerCase(Locale.ROOT);
         boolean hasOwn = Stream.of(CoordinationProperties.class.getRecordComponents())

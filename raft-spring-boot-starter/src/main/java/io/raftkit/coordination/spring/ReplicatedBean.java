@@ -20,7 +20,9 @@ final class ReplicatedBean {
 
     private ReplicatedBean() {}
 
-    /** Returns the state machine to replicate, or null. The beans of a parent context do not count. */
+    /**
+     * Returns the state machine to replicate, a {@link Vacancy}, or null. The beans of a parent context do not count.
+     */
     static @Nullable StateMachine of(ApplicationContext context, CoordinationProperties given) {
         List<String> names = List.of(context.getBeanNamesForType(StateMachine.class));
         if (names.isEmpty() || !given.replicateBean()) {

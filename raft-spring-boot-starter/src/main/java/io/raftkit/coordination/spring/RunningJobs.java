@@ -64,8 +64,8 @@ final class RunningJobs implements SmartLifecycle {
     }
 
     /**
-     * Whether a lease holder is still running its job. A virtual thread ends with its job. A platform thread may be
-     * idle after a job that left its lease to expire, so its stack is inspected.
+     * Whether a thread that holds a lease is still running its scheduled job. A virtual thread ends with its job. A
+     * platform thread may be idle after a job that left its lease to expire, so its stack is inspected.
      */
     private static boolean runsJob(Thread holder) {
         boolean isVirtual = holder.getClass().getName().endsWith("VirtualThread"); // Java 17 has no isVirtual()

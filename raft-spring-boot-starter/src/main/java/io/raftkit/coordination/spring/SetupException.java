@@ -20,7 +20,7 @@ final class SetupException extends IllegalArgumentException {
         return new SetupException(property(name) + " " + problem, null);
     }
 
-    /** The value of a property that the situation requires. */
+    /** Returns {@code value}, or throws an exception that names the property if the value is null or blank. */
     static <T> T require(@Nullable T value, String name, String meaning) {
         if (value == null || value.toString().isBlank()) {
             throw of(name, "is missing: " + meaning);
@@ -28,7 +28,7 @@ final class SetupException extends IllegalArgumentException {
         return value;
     }
 
-    /** Uses the value of a property, and names the property if it is refused. */
+    /** Runs {@code use}, and wraps a runtime exception from it in one that names the property {@code name}. */
     static <T> T using(String name, Supplier<T> use) {
         try {
             return use.get();

@@ -14,8 +14,9 @@ import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.Ordered;
 
 /**
- * Stops leader tasks before the beans that they use, and closes the cluster's beans after the jobs that use them.
- * Spring knows neither dependency: a task is no bean, and a scheduler does not depend on the beans of its jobs.
+ * At shutdown, stops leader-only tasks ({@link Coordination#closeCandidacies}) before the beans that they use, and
+ * closes RaftKit's beans after the scheduled jobs that use them. Spring knows neither dependency: a task is no bean,
+ * and a scheduler does not depend on the beans of its jobs.
  */
 final class ShutdownOrder implements ApplicationListener<ContextClosedEvent>, Ordered {
     private static final List<Class<?>> USED_BY_JOBS =

@@ -23,8 +23,9 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Distinguishes an application's own properties below the prefix from misspelt ones. A misspelt directory would start
- * an empty node, and a misspelt token file would leave a port open.
+ * Distinguishes an application's own properties below {@code raftkit.coordination} from misspelt RaftKit properties.
+ * Misspelling {@code directory} would start an empty node, and misspelling the property of a token file would leave a
+ * port open.
  */
 final class UnknownProperties {
     private static final Logger LOG = LoggerFactory.getLogger(UnknownProperties.class);

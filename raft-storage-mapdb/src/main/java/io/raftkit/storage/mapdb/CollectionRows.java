@@ -49,7 +49,9 @@ final class CollectionRows {
                 rows.accept(bytes(name, map.getKeySerializer(), key), bytes("", map.getValueSerializer(), value)));
     }
 
-    /** The text of a string or number. Other objects give "", because their text may differ between processes. */
+    /**
+     * The text of a string, a number or null. Other objects give "", because their text may differ between processes.
+     */
     private static String plain(@Nullable Object value) {
         return value == null || value instanceof String || value instanceof Number ? String.valueOf(value) : "";
     }

@@ -26,8 +26,8 @@ public final class LogInspection {
     private LogInspection() {}
 
     /**
-     * Checks a log. For a shared log, the report lists only the first corruption and an empty index range. Use
-     * {@link #groups} for the range of each group.
+     * Checks a log. For a {@link MapDbSharedLog}, the report lists only the first corruption and an empty index range.
+     * Use {@link #groups} for the range of each group.
      *
      * @param directory as given to {@link MapDbLogStore#open(Path)}
      * @throws StorageException if there is no log, or it cannot be read at all
@@ -46,7 +46,8 @@ public final class LogInspection {
     }
 
     /**
-     * The owner of a log, without reading its segments. For a shared log, the group is the deployment's name.
+     * The owner of a log, without reading its segments. For a {@link MapDbSharedLog}, the owner's {@code group} is the
+     * name of the host's deployment.
      *
      * @throws StorageException if there is no log
      */

@@ -15,7 +15,7 @@ import java.util.List;
  * @param owner the server that owns the log
  * @param shape the range of the log, as far as it is known
  * @param segments the files, oldest first
- * @param damages places whose content has changed since it was written, in the order of the log
+ * @param damages the corrupt or missing parts of the files, in the order of the log
  * @param unreadable the lost entries, ascending. If a truncation may have been lost, this includes the entries that it
  *     may have replaced
  * @param unfinishedBytes length of an incomplete write at the end of the log: a crash has torn it, or a running node is
@@ -43,7 +43,7 @@ public record LogReport(
     public record Owner(GroupId group, NodeId node, Incarnation incarnation) {}
 
     /**
-     * The range of a log.
+     * The index range, terms and hard state of a log.
      *
      * @param hardState the last term and vote
      * @param base the entry before the first
@@ -83,7 +83,7 @@ public record LogReport(
 
     /** Damage that begins at byte {@code offset} of {@code file}. */
     public record Damage(Path file, long offset, String what) {
-        /** One line, without advice. */
+        /** Describes the damage in one line, without a remedy. */
         @Override
         public String toString() {
             return file + " is damaged at byte " + offset + ": " + what;

@@ -42,7 +42,7 @@ public record MapDbOptions(int segmentBytes, VolumeFactory volumes, OnDamage onD
         }
     }
 
-    /** Options that reuse segments. */
+    /** Creates options with {@code reuseSegments} set to true. */
     public MapDbOptions(int segmentBytes, VolumeFactory volumes, OnDamage onDamage) {
         this(segmentBytes, volumes, onDamage, true);
     }
@@ -60,7 +60,7 @@ public record MapDbOptions(int segmentBytes, VolumeFactory volumes, OnDamage onD
         return new MapDbOptions(bytes, volumes, onDamage, reuseSegments);
     }
 
-    /** Returns these options with other volumes. */
+    /** Returns these options with another factory for the MapDB volumes of the segments. */
     public MapDbOptions withVolumes(VolumeFactory factory) {
         return new MapDbOptions(segmentBytes, factory, onDamage, reuseSegments);
     }

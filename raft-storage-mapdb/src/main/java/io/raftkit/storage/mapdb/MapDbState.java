@@ -54,10 +54,13 @@ public final class MapDbState implements AutoCloseable {
     private static final long LEAST_CACHE_BYTES = 256 << 10;
     private static final String POSITION = "raftkit.position";
 
-    /** The minimum number of bytes that each commit migrates from the old record format. */
+    /** A commit migrates about this many bytes to {@link PackedRecords}, or 1/4 of the cache size if that is more. */
     private static final long LEAST_MIGRATED_BYTES = 1 << 20;
 
-    /** A commit deletes garbage until this many page bytes have changed, or 3/4 of the cache size if that is more. */
+    /**
+     * A commit deletes unused records until this many page bytes have changed, or 3/4 of the cache size if that is
+     * more.
+     */
     private static final long LEAST_DELETING_BYTES = 4 << 20;
 
     /** One B-tree node and one directory of a hash map are cached for every this many bytes of the cache size. */
@@ -74,7 +77,7 @@ public final class MapDbState implements AutoCloseable {
     /** Whether {@link #commit} was called since the state was opened or replaced. */
     private volatile boolean isCommitted;
 
-    /** The number of the first page beyond those that the last commit uses. */
+    /** The first page number beyond those that the last commit uses; {@code Long.MAX_VALUE} if unknown. */
     private volatile long end;
 
     private MapDbState(PageStore pages, long cacheBytes) {
@@ -188,7 +191,10 @@ public final class MapDbState implements AutoCloseable {
         return db;
     }
 
-    /** The verifier to return if your state machine implements {@link Verifiable} without extending a base class. */
+    /**
+     * The verifier to return if your state machine implements {@link Verifiable} itself, instead of extending
+     * {@link MapDbStateMachine} or {@link MapDbTypedStateMachine}.
+     */
     public Verifier verifier() {
         return pages.damage();
     }
@@ -226,7 +232,7 @@ public final class MapDbState implements AutoCloseable {
     }
 
     /**
-     * Whether this commit may delete more garbage. The limit bounds the journal size and the commit time, but is
+     * Whether this commit may delete more unused records. The limit bounds the journal size and the commit time, but is
      * ignored if the files would otherwise grow.
      */
     private boolean mayDelete() {
@@ -247,7 +253,7 @@ public final class MapDbState implements AutoCloseable {
 
     /**
      * Captures all collections as of the last {@link #commit}. Only {@link #restore} reads the format. To write another
-     * one, use {@link #freeze}.
+     * format, use {@link #freeze}.
      *
      * @throws IllegalStateException if the state has changed, but was never committed since it was opened or restored
      */
@@ -266,7 +272,10 @@ public final class MapDbState implements AutoCloseable {
         };
     }
 
-    /** Freezes the last commit. If there is none, the node probably does not know that the state machine is durable. */
+    /**
+     * Returns a read-only view of the pages of the last commit. Throws if the state has changed but was never
+     * committed: the node then probably does not know that the state machine is durable.
+     */
     private FrozenPages lastCommit() {
         if (!isCommitted && pages.changedBytes() > 0) {
             throw new IllegalStateException("the MapDbState was never committed, so a snapshot would lack its changes."

@@ -21,7 +21,7 @@ public abstract class MapDbStateMachine implements DurableStateMachine, StateRow
         this.state = state;
     }
 
-    /** The collections. */
+    /** The state that holds this state machine's MapDB collections. */
     protected final MapDbState state() {
         return state;
     }

@@ -20,7 +20,7 @@ public interface MapDbStorageModule {
         return MapDbLogStore.open(directory, options.orElseGet(MapDbOptions::defaults));
     }
 
-    /** The log with the default options, for components that were compiled with an earlier version. */
+    /** The log with the default options, for Dagger components that were compiled with an earlier RaftKit release. */
     @Provides
     @Named("io.raftkit.earlier")
     static LogStore logStore(@DataDirectory Path directory) {

@@ -28,7 +28,7 @@ public abstract class MapDbTypedStateMachine<C, Q, R>
         this.state = state;
     }
 
-    /** The collections. */
+    /** The state that holds this state machine's MapDB collections. */
     protected final MapDbState state() {
         return state;
     }

@@ -47,7 +47,10 @@ final class StateFormat {
 
     private static final int BUFFER_BYTES = 1 << 16;
 
-    /** A node's position begins with this version and four numbers. The configuration follows, after its length. */
+    /**
+     * The {@link MapDbState#position} that a node commits begins with this version byte and four longs. The
+     * configuration follows, after its length.
+     */
     private static final int POSITION_VERSION = 1;
 
     private static final int CONFIGURATION_AT = 1 + 4 * Long.BYTES;
@@ -55,7 +58,8 @@ final class StateFormat {
     private StateFormat() {}
 
     /**
-     * Whether the position records a feature level below 2, so that earlier releases must be able to read the state.
+     * Whether a {@link MapDbState#position} records a feature level below 2, so that earlier releases must be able to
+     * read the state.
      */
     private static boolean needsEarlierFormat(Bytes position) {
         try {
@@ -71,7 +75,7 @@ final class StateFormat {
         }
     }
 
-    /** Converts the records to the format that a commit with this position needs. */
+    /** Converts the records to the format of the feature level in {@code position}, or starts migrating to it. */
     static void adapt(StateStore store, PageStore pages, Bytes position) {
         boolean isPacked = store.records() instanceof PackedRecords;
         if (isPacked && needsEarlierFormat(position)) {

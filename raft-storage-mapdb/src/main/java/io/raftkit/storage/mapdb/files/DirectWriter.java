@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Direct I/O writes whole blocks of the file system. If a write begins or ends within a block, the rest of the block
  * is filled with its current content: the last block written is kept in memory, and blocks not written to yet are zero.
- * The final block of the file is kept too: it holds the durable mark and the seal, which are written between the
- * appends.
+ * The final block of the file is kept too: it holds the {@code DurableMark} and the {@code Seal}, which are written
+ * between the appends.
  *
  * <pre>
  *   blocks    |---------------|---------------|---------------|
@@ -53,7 +53,9 @@ public final class DirectWriter implements Closeable {
     /** The cached content of the file's final block; null if it is not cached. */
     private @Nullable ByteBuffer finalBlock;
 
-    /** The file is zero from this offset on; {@code Long.MAX_VALUE} if that is not known. */
+    /**
+     * From this offset up to the final block, the file is treated as zero; {@code Long.MAX_VALUE} if that is not known.
+     */
     private long zeroFrom = Long.MAX_VALUE;
 
     private ByteBuffer stage;
@@ -87,7 +89,10 @@ public final class DirectWriter implements Closeable {
         }
     }
 
-    /** Linux only: the option differs on other systems. It is not part of the Java API, and some JDKs lack it. */
+    /**
+     * Returns the open option for direct I/O. Null on systems other than Linux, where it behaves differently, and on
+     * JDKs that lack this non-standard option.
+     */
     @SuppressWarnings("unchecked")
     private static @Nullable OpenOption directOption() {
         if (!System.getProperty("os.name").toLowerCase(Locale.ROOT).contains("linux")) {
@@ -132,7 +137,10 @@ public final class DirectWriter implements Closeable {
                 && bytes.alignmentOffset(bytes.position(), blockBytes) == 0;
     }
 
-    /** Discards the cached last block and the cached final block, if this write has overwritten them. */
+    /**
+     * Discards the cached blocks that a write has overwritten, and moves {@link #zeroFrom} past the write unless it
+     * began at the final block.
+     */
     private void wrote(long offset, int count) {
         if (lastBlockAt >= offset && lastBlockAt < offset + count) {
             lastBlockAt = NOTHING;

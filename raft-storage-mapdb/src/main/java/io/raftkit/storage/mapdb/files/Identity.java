@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
  * is the checksum of the others.
  *
  * @param incarnation identifies this log among all that the node has had
- * @param former incarnation of the damaged log that was set aside before this one; null if there was none
- * @param format at least the highest format of the segments. A version that does not know it refuses the log here,
- *     instead of reporting the segments as corrupt
+ * @param former incarnation of the damaged log that was quarantined and replaced by this log; null if there was none
+ * @param format at least the highest format of the segments. A release that does not know the format refuses the log
+ *     when it reads this file, instead of reporting the segments as corrupt
  * @param isShared whether this is the log of a host: {@code group} is then its deployment, and the format is 2
  */
 public record Identity(

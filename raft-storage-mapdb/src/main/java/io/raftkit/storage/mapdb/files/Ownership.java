@@ -19,10 +19,10 @@ import java.util.function.Supplier;
 /**
  * A locked data directory that belongs to this server.
  *
- * <p>A new store is created in four durable steps: {@code raft.lock}, {@code identity.tmp}, the first segment, {@code
- * identity}. Nothing is written to the log before the last step, so an interrupted creation starts over. A directory
- * with segments but without these files has lost its identity. The exception is a log that is being set aside: the file
- * {@code setting-aside} then names the owner until the next log has its {@code identity}.
+ * <p>A new store is created in four durable steps: {@code raft.lock}, {@code identity.tmp}, the first segment,
+ * {@code identity}. Nothing is written to the log before the last step, so an interrupted creation starts over. A
+ * directory with segments but without these files has lost its identity. The exception is a damaged log that is being
+ * quarantined: the file {@code setting-aside} then names the owner until the next log has its {@code identity}.
  */
 public final class Ownership implements AutoCloseable {
     /** The interval at which {@link #renew} checks the lock. */
@@ -182,7 +182,7 @@ public final class Ownership implements AutoCloseable {
         return identity;
     }
 
-    /** Moves the damaged log away, and begins another one with a new incarnation. */
+    /** Moves the damaged log to {@link StoreDirectory#aside}, and begins an empty log with a new incarnation. */
     public void setAside(Claim claim) throws IOException {
         directory.setAside(identity);
         identity = mint(directory, claim);
@@ -213,8 +213,8 @@ public final class Ownership implements AutoCloseable {
     }
 
     /**
-     * Records the format of the log durably: before the first segment of a higher format is created, and after the last
-     * one is deleted.
+     * Records the log's format durably in the file {@code identity}. Call this before the first segment of a higher
+     * format is created, and after the last such segment is deleted.
      *
      * @throws NoSpaceException if the file cannot be written; the format has not changed then
      */
@@ -234,7 +234,7 @@ public final class Ownership implements AutoCloseable {
         identity = changed;
     }
 
-    /** Completes the creation of a store: its first segment is durable. */
+    /** Completes a new store by publishing its {@code identity} file. Its first segment must be durable. */
     public void confirm() throws IOException {
         if (unconfirmed) {
             directory.publish(directory.newIdentity(), directory.identity());

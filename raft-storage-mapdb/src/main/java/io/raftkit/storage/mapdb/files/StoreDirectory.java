@@ -105,7 +105,10 @@ public record StoreDirectory(Path path) {
         return path.resolve(ASIDE + incarnation);
     }
 
-    /** Names the owner while a log is set aside: exists from before the first move until the next log is complete. */
+    /**
+     * The file that names the log's owner while a damaged log is moved to {@link #aside}. It exists from before the
+     * first move until the next log is complete.
+     */
     public Path settingAside() {
         return path.resolve("setting-aside");
     }
@@ -126,7 +129,7 @@ public record StoreDirectory(Path path) {
         finishSettingAside(owner);
     }
 
-    /** Moves the files that are not moved yet, also after a crash. */
+    /** Moves the identity file and the segments that are still here to {@link #aside}. Resumes after a crash. */
     public void finishSettingAside(Identity owner) throws IOException {
         Path aside = PrivateFiles.createDirectories(aside(owner.incarnation()));
         sync();
@@ -138,7 +141,7 @@ public record StoreDirectory(Path path) {
         }
     }
 
-    /** Ends the move: the next log is complete, or no file was moved before a crash. */
+    /** Deletes the {@link #settingAside} file, once the next log is complete or if a crash came before any move. */
     public void endSettingAside() throws IOException {
         delete(newSettingAside());
         delete(settingAside());
@@ -170,7 +173,7 @@ public record StoreDirectory(Path path) {
         }
     }
 
-    /** Names of all files, without logs that were set aside and the file system's {@code lost+found}. */
+    /** Names of all files, except the {@code damaged-*} directories and the file system's {@code lost+found}. */
     public List<String> names() throws IOException {
         try (Stream<Path> files = Files.list(path)) {
             return files.map(file -> file.getFileName().toString())

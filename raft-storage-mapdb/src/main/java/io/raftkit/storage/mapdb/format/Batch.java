@@ -20,7 +20,7 @@ public record Batch(LogId after, boolean reset, HardState hardState, List<LogEnt
         return entries.isEmpty() ? after : entries.get(entries.size() - 1).id();
     }
 
-    /** Refuses entries that recovery would refuse. */
+    /** Throws unless the entries follow {@code after} with consecutive indexes and non-decreasing terms. */
     public void check() {
         long lastTerm = after.term();
         long lastIndex = after.index();

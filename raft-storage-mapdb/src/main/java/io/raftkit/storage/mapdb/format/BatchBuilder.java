@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The next batch: the net result of all changes since the last one.
+ * The next batch: the net result of all changes to the log since the previous batch.
  *
  * <p>Example: append 8 and 9, truncate after 8, append 9' makes one batch with 8 and 9'.
  */
@@ -47,7 +47,7 @@ public final class BatchBuilder {
         return after;
     }
 
-    /** Size of the entries. */
+    /** The total size of the batch's entries, in bytes. */
     public long entryBytes() {
         return entryBytes;
     }
@@ -76,7 +76,7 @@ public final class BatchBuilder {
         isChanged = true;
     }
 
-    /** Removes all entries of the batch, and those that were written after {@code last}. */
+    /** Removes all entries of the batch, and makes the batch truncate the written log after {@code last}. */
     public void truncateAfter(LogId last) {
         entries = List.of();
         entryBytes = 0;

@@ -28,7 +28,7 @@ public final class BatchEncoder {
         return target.putInt(checked, (int) header.getValue());
     }
 
-    /** Puts the records, and returns the checksum of the batch. */
+    /** Writes the batch's entries to {@code target}, and returns the checksum of the batch. */
     private static int records(Batch batch, ByteBuffer target, int checked, SegmentWriter writer) {
         CRC32C crc = writer.checksum();
         update(crc, target, 0, SegmentWriter.CHECKSUM_AT);
@@ -37,7 +37,10 @@ public final class BatchEncoder {
         return (int) crc.getValue();
     }
 
-    /** Puts records with salted checksums, and adds length and checksum of each to {@code crc}. */
+    /**
+     * Writes the entries with their checksums XORed with {@code salt}, and adds the length and the original checksum of
+     * each to {@code crc}.
+     */
     public static void putRecords(List<LogEntry> entries, ByteBuffer target, CRC32C crc, int salt) {
         for (LogEntry entry : entries) {
             int at = target.position();

@@ -34,12 +34,12 @@ import java.util.zip.CRC32C;
  * own checksums too: if either is intact, a batch was written here, and the one before it was durable.
  */
 public final class BatchFormat {
-    /** Offset of the index of the entry before the first. */
+    /** The header offset of the index of the entry that precedes the batch's entries. */
     public static final int AFTER_INDEX_AT = 37;
 
     private static final int HARD_STATE_AT = 45;
 
-    /** Offset of the length of the vote. */
+    /** The header offset of the byte with the length of the voted-for node id. */
     public static final int VOTE_LENGTH_AT = HARD_STATE_AT + HardStateFormat.MIN_BYTES - 1;
 
     /** Length of a batch without vote and entries. */
@@ -84,7 +84,7 @@ public final class BatchFormat {
         }
     }
 
-    /** A decoded batch, its identity, and that of the batch before it. */
+    /** A decoded batch, with the {@link Chain} that identifies it and the one that identifies the previous batch. */
     public record Link(Batch batch, int length, Chain previous, Chain chain) {
         /** Length of the header. */
         public int headerBytes() {
@@ -103,7 +103,7 @@ public final class BatchFormat {
     }
 
     /**
-     * Skips the end stamps and headers between batches, without verifying them.
+     * Skips each batch's closing {@link Stamp} and the next batch's header, without verifying them.
      *
      * <p>A record cannot be mistaken for an end stamp: it would begin with a length of more than 1 GiB, the limit of a
      * write.
@@ -153,7 +153,7 @@ public final class BatchFormat {
     }
 
     /**
-     * Decodes a batch, which shares {@code bytes}.
+     * Decodes a batch. Its entries refer to {@code bytes} instead of copying them.
      *
      * @param bytes begin with the whole batch; changed as by {@link #record}
      * @throws CorruptRecordException if it is damaged
@@ -176,7 +176,7 @@ public final class BatchFormat {
         return new Link(batch, source.length(), head.previous(), head.chain());
     }
 
-    /** Decodes the records, from the header to the stamp. */
+    /** Decodes the entries between the batch's header and its closing {@link Stamp}. */
     private static List<LogEntry> records(byte[] bytes, Head head, int salt, CRC32C crc) throws CorruptRecordException {
         int end = head.length() - Stamp.BYTES;
         int room = (end - head.headerBytes()) / LogEntry.HEADER_BYTES;

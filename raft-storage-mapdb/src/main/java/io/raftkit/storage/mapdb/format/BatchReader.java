@@ -104,7 +104,7 @@ public final class BatchReader {
                 : Optional.of(found.get(found.size() - 1).id());
     }
 
-    /** Like {@link #at}, but reads the volume again. */
+    /** Like {@link #at}, but first discards the buffered bytes, so that it sees concurrent writes. */
     public Optional<BatchFormat.Link> afresh(long offset) {
         window.forget();
         return at(offset);
@@ -135,7 +135,10 @@ public final class BatchReader {
         return new Salvage(floor(from, firstAt, entries), entries);
     }
 
-    /** Index of the entry that the damaged batch at {@code from} follows, from its first record or else its header. */
+    /**
+     * A lower bound for the index of the entry that the damaged batch at {@code from} follows; -1 if unknown. It comes
+     * from the header if that is intact, otherwise from the first intact record and the unverified header.
+     */
     private long floor(long from, long firstAt, List<LogEntry> entries) {
         Optional<BatchFormat.Head> head = head(from);
         if (head.isPresent()) {

@@ -29,7 +29,7 @@ public final class HardStateFormat {
         }
     }
 
-    /** Decodes term and vote. Throws any RuntimeException if they are damaged: check the checksum first. */
+    /** Decodes term and vote. Corrupt bytes may cause any RuntimeException, or a wrong result. */
     public static HardState get(ByteBuffer source) {
         long term = source.getLong();
         byte[] vote = new byte[source.get()];

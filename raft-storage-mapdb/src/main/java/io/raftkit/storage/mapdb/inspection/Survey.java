@@ -56,7 +56,7 @@ public final class Survey {
     private long batches;
     private long entries;
 
-    /** Header of the previous segment; null if it cannot be read. */
+    /** Header of the previous segment; null if there is none, it cannot be read, or that segment is cut short. */
     private @Nullable SegmentHeader previousHeader;
 
     public Survey(StoreDirectory directory, Identity identity, Consumer<StoredBatch> visitor) {
@@ -178,7 +178,8 @@ public final class Survey {
     }
 
     /**
-     * All segments but the active one must be sealed. The previous one may be unsealed if the active one has no batch.
+     * Reports damage if the previous segment lacks its {@link Seal}, unless this is the active segment and has no
+     * batch. Also reports a missing segment if the last one is sealed.
      */
     private void checkSeals(Volume volume, @Nullable SegmentHeader header, boolean isActive, boolean isEmpty)
             throws IOException {
@@ -213,7 +214,10 @@ public final class Survey {
         }
     }
 
-    /** Guesses the frame of a segment with a corrupt header: format 1 if a non-empty batch decodes in that format. */
+    /**
+     * Guesses the {@link SegmentFrame} of a segment with a corrupt header: format 1 if the whole log has that format,
+     * or if a non-empty batch decodes in it.
+     */
     private SegmentFrame guessFrame(Volume volume) {
         SegmentFrame original =
                 new SegmentFrame(number, size, identity.incarnation(), SegmentKind.ORIGINAL, Chain.START);

@@ -53,7 +53,7 @@ public final class SurveyedLog {
         return previous.equals(chain);
     }
 
-    /** Whether a batch belongs after the last known one. */
+    /** Whether the batch {@code link} has a higher sequence number than the last known batch, or none is known. */
     public boolean isAhead(Chain link) {
         return chain == null || link.sequence() > chain.sequence();
     }

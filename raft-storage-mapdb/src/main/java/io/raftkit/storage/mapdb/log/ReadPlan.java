@@ -50,12 +50,12 @@ final class ReadPlan {
         return lastIndex;
     }
 
-    /** Whether the next entry would exceed the limit. */
+    /** Whether the plan has reached {@code maxBytes}, or the next entry would exceed it. */
     boolean isFull() {
         return full;
     }
 
-    /** Adds the next entries up to number {@code end} of the segment, as far as the limit allows. */
+    /** Adds the segment's next entries before number {@code end} (from 0), as far as {@code maxBytes} allows. */
     void add(Segment segment, int end) {
         long base = segment.floor().index();
         int from = (int) (lastIndex - base);
@@ -78,23 +78,26 @@ final class ReadPlan {
         }
     }
 
-    /** Keeps the segments open until they are read. */
+    /** Keeps the planned segments open until {@link #read} releases them. */
     void acquire() {
         extents.forEach(extent -> extent.segment().file().acquire());
     }
 
-    /** The plan is incomplete: {@code segment} must be read first. */
+    /** Marks the plan as incomplete: {@code segment}, which recovery skipped, must be scanned first. */
     void needs(Segment segment) {
         unread = segment;
     }
 
-    /** The segment that must be read before the plan can be completed; null if the plan is complete. */
+    /**
+     * The segment, skipped by recovery, that must be scanned before the plan can be completed; null if the plan is
+     * complete.
+     */
     @Nullable
     Segment unread() {
         return unread;
     }
 
-    /** Whether the run is a single record that exceeds the limit: it would be read in vain. */
+    /** Whether the run is a single record that would take a non-empty plan beyond {@code maxBytes}. */
     private boolean isTooMuch(SparseIndex.Run run, boolean anyIsPlanned) {
         return anyIsPlanned && run.isSingle() && bytes + run.recordBytes() > maxBytes;
     }
@@ -156,7 +159,10 @@ final class ReadPlan {
         }
     }
 
-    /** Returns false if the segment was deleted by compaction meanwhile. */
+    /**
+     * Reads an extent into {@code found}. Returns false if that fails and the segment was deleted by compaction
+     * meanwhile.
+     */
     private static boolean read(Extent extent, Found found) {
         try {
             int done = 0;
@@ -197,7 +203,7 @@ final class ReadPlan {
         }
     }
 
-    /** The bytes of a run, within a piece that was read. */
+    /** The bytes of a {@link SparseIndex.Run}, within a larger buffer that was read from the file. */
     private static final class Records {
         private final byte[] piece;
         private final int from;

@@ -69,7 +69,10 @@ final class Recovery {
         return segments.header(number, SegmentHeader::decode);
     }
 
-    /** Reads all segments that the server needs, and others only if they cannot be skipped. Returns the last one. */
+    /**
+     * Reads the segments from {@link #firstNeeded} on, and earlier ones unless {@link Replay#skip} skips them. Returns
+     * the scan of the last segment.
+     */
     private SegmentScan readSegments(Replay replay, List<Long> numbers) throws IOException {
         int firstNeeded = firstNeeded(numbers);
         for (long number : numbers.subList(0, firstNeeded)) {
@@ -108,7 +111,7 @@ final class Recovery {
 
     /**
      * The position in {@code numbers} of the first segment that must be read: the newest one that begins before the
-     * last entry that the state on disk has applied. 0 if there is no state on disk.
+     * last entry that the durable state machine has applied. 0 if the state machine is not durable.
      */
     private int firstNeeded(List<Long> numbers) throws IOException {
         int first = stateIndex == 0 ? 0 : numbers.size() - 1;
@@ -118,7 +121,7 @@ final class Recovery {
         return first;
     }
 
-    /** The bytes after the last batch. Refuses the log if they are more than a torn write. */
+    /** The bytes after the last batch. Throws if they are the remains of a durable batch, not a torn write. */
     private static Tail tornWrite(Replay replay, Segment active, SegmentRecovery.End end) {
         BatchReader reader = SegmentScan.reader(active);
         Tail tail = reader.tail(end.tail(), end.last(), end.marked());

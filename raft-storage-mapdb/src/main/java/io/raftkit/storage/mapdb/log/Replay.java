@@ -105,7 +105,10 @@ final class Replay {
         hardState = batch.hardState();
     }
 
-    /** Copies the payload of configurations: the scan keeps them, and the bytes belong to a reused buffer. */
+    /**
+     * Copies the payload of configurations: {@link #scan} keeps configuration entries, and their bytes belong to a
+     * reused buffer.
+     */
     private static LogEntry detached(LogEntry entry) {
         return entry.type() == EntryType.CONFIGURATION
                 ? LogEntry.of(

@@ -67,18 +67,18 @@ final class Segment {
         }
     }
 
-    /** Whether the segment was not read yet: the log has its entries, but not their offsets. */
+    /** Whether recovery skipped the segment and it is still not scanned, so its entries' offsets are unknown. */
     boolean isUnread() {
         return unreadEnd >= 0;
     }
 
-    /** Marks the segment as skipped. It holds the entries up to the base of the next segment. */
+    /** Marks the segment as skipped by recovery. It holds the entries up to {@code following.base()}. */
     void skippedTo(SegmentHeader following) {
         next = following;
         unreadEnd = following.base().index();
     }
 
-    /** The header of the next segment; only if this one was skipped. */
+    /** The header of the next segment; available only if recovery skipped this segment. */
     SegmentHeader next() {
         return Objects.requireNonNull(next);
     }

@@ -64,7 +64,7 @@ public final class SegmentedLog implements BlockingLog, IdleMark, RiskSource, Ve
     private LogId last;
     private HardState hardState;
 
-    /** Segments without an entry after this index are still to be deleted, see {@link #compact}. */
+    /** Segments without an entry after this index await deletion (see {@link #compact}); {@link #NONE} if none do. */
     private long obsoleteUpTo = NONE;
 
     /** The cause of a failed segment deletion. All later changes fail, since another deletion could leave a gap. */
@@ -128,7 +128,7 @@ public final class SegmentedLog implements BlockingLog, IdleMark, RiskSource, Ve
         return log;
     }
 
-    /** {@link #open} has opened the log already. */
+    /** Returns what {@link #open} has already recovered. */
     @Override
     public RecoveredLog recover(GroupId group, NodeId self) {
         return recovered;
@@ -186,7 +186,7 @@ public final class SegmentedLog implements BlockingLog, IdleMark, RiskSource, Ve
         }
     }
 
-    /** Deletes spare files, one at a time, until there is disk space for the batch. */
+    /** Deletes the segment files kept for reuse, one at a time, until there is disk space for the batch. */
     private void fitWithoutSpares(HardState state, long entryBytes) throws IOException {
         while (true) {
             try {
@@ -239,7 +239,7 @@ public final class SegmentedLog implements BlockingLog, IdleMark, RiskSource, Ve
         if (!next.isReset()) {
             obsoleteUpTo = Math.min(upTo.index(), next.after().index());
             if (segments.hasLost()) {
-                deleteAllObsolete(); // a truncation could otherwise need the term of a hidden entry
+                deleteAllObsolete(); // a truncation could otherwise need the term of an entry in a corrupt segment
             } else {
                 deleteOneObsolete();
             }
@@ -268,14 +268,14 @@ public final class SegmentedLog implements BlockingLog, IdleMark, RiskSource, Ve
     }
 
     /**
-     * Records the highest format of the remaining segments in the directory. An earlier release can then open the log
-     * again, as soon as the last segment of a newer format has been deleted.
+     * Records the highest format of the remaining segments in the file {@code identity}. An earlier release can then
+     * open the log again, as soon as the last segment of a newer format has been deleted.
      */
     private void declareFormatIfPossible() throws IOException {
         try {
             ownership.declareFormat(segments.format());
         } catch (NoSpaceException e) {
-            // The next compaction or segment tries again.
+            // The format is declared again at the next compaction or new segment.
         }
     }
 
@@ -286,8 +286,8 @@ public final class SegmentedLog implements BlockingLog, IdleMark, RiskSource, Ve
     }
 
     /**
-     * Removes a compacted segment, or a spare if space is short. Otherwise, if there is no spare, prepares the next
-     * segment, a piece at a time, once the active one is half full.
+     * Removes a compacted segment, or a spare (a segment file kept for reuse) if space is short. Otherwise, if there is
+     * no spare, prepares the next segment, a piece at a time, once the active one is half full.
      */
     @Override
     public boolean preallocate() throws IOException {

@@ -39,7 +39,7 @@ final class Segments {
         return segments.get(segments.size() - 1);
     }
 
-    /** The entry before the first. */
+    /** The id of the entry that precedes the log's first entry. */
     synchronized LogId base() {
         return segments.isEmpty() ? LogId.ZERO : segments.get(0).floor();
     }
@@ -85,7 +85,8 @@ final class Segments {
 
     /**
      * Plans to read the entries in {@code (after, upTo]}: at most {@code maxBytes}, but at least one entry. If that
-     * needs an unread segment, the plan only {@linkplain ReadPlan#unread() identifies} that segment.
+     * needs a segment that recovery skipped and that is not scanned yet, the plan only
+     * {@linkplain ReadPlan#unread() identifies} that segment.
      */
     synchronized ReadPlan plan(long after, long upTo, long maxBytes) {
         if (isClosed) {
@@ -116,8 +117,8 @@ final class Segments {
 
     /**
      * Removes the oldest segment if it has no entry after {@code index}, and returns whether it did. That is durable
-     * before the next one is removed, so that a crash leaves no gap. Its file becomes a spare, unless it is still read
-     * or may be damaged.
+     * before the next one is removed, so that a crash leaves no gap. Its file is kept for reuse if possible, but not if
+     * it is still being read or may be damaged.
      */
     boolean removeOldest(long index, StoreDirectory directory, SegmentFiles files, SegmentVerifier verifier)
             throws IOException {
@@ -144,7 +145,10 @@ final class Segments {
                 .orElseThrow();
     }
 
-    /** The newest segment that recovery skipped and that is still unread; empty if none is, or if it is hidden. */
+    /**
+     * The newest segment that recovery skipped and that is still unread; empty if none is, or if corruption has made
+     * its entries unreadable (see {@link #lose}).
+     */
     synchronized Optional<Segment> newestUnread() {
         for (int i = segments.size() - 1; i >= 0; i--) {
             if (segments.get(i).isUnread()) {
@@ -154,7 +158,10 @@ final class Segments {
         return Optional.empty();
     }
 
-    /** Keeps an unread segment open until it is released; returns false if there is no need to read it any more. */
+    /**
+     * Keeps a segment that recovery skipped open until it is released; returns false if there is no need to read it any
+     * more.
+     */
     synchronized boolean acquireUnread(Segment segment) {
         boolean isNeeded = segment.isUnread() && segment.lastIndex() > lost && segments.contains(segment);
         if (isNeeded) {
@@ -176,7 +183,8 @@ final class Segments {
     }
 
     /**
-     * Hides the entries of a damaged segment and all earlier ones. Returns false if they are already hidden or deleted.
+     * Hides the entries of a damaged segment, and all earlier entries, from readers. Returns false if they are already
+     * hidden or deleted.
      */
     synchronized boolean lose(Segment segment) {
         boolean isNew = segments.contains(segment) && segment.lastIndex() > lost;
@@ -184,7 +192,10 @@ final class Segments {
         return isNew;
     }
 
-    /** Whether the log still has a segment that is hidden because of corruption. The next segment may overlap it. */
+    /**
+     * Whether the log still has a segment whose entries are hidden from readers (see {@link #lost}). The next segment
+     * may overlap it.
+     */
     synchronized boolean hasLost() {
         return !segments.isEmpty() && base().index() < lost && segments.get(0).lastIndex() <= lost;
     }

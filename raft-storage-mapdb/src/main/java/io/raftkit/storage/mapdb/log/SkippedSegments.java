@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
  * Verifies the segments that {@link Recovery} skipped, and builds their indexes. A segment is scanned on demand when
  * one of its entries is read. The others are scanned in pieces on the disk loop, the newest first.
  *
- * <p>The server's state on disk contains their entries. If a segment is damaged, it and all earlier ones are hidden
- * from readers, and the node compacts its log.
+ * <p>The durable state machine has already applied their entries. If a segment is damaged, it and all earlier ones are
+ * hidden from readers, and the node compacts its log.
  */
 final class SkippedSegments {
     private static final Logger LOG = LoggerFactory.getLogger(SkippedSegments.class);
@@ -33,7 +33,7 @@ final class SkippedSegments {
     private @Nullable Reading current;
 
     private record Reading(Segment segment, SegmentScan scan) {
-        /** Begins at the start of the segment. The index goes to a copy until it is complete. */
+        /** Starts a scan of the segment. The index is built in a copy of the {@link Segment} until it is complete. */
         static Reading of(Segment segment) {
             Segment copy = new Segment(segment.file(), segment.header());
             return new Reading(segment, new SegmentScan(copy, new Replay(segment.header(), null)));

@@ -27,7 +27,7 @@ final class SparseIndex {
     private int used;
     private int size;
 
-    /** Entries of the last run, or after it, were removed: the next entry does not follow it on the disk. */
+    /** Whether a truncation has ended the last run: the next entry will not follow that run on disk. */
     private boolean isLastCut;
 
     /**
@@ -90,7 +90,7 @@ final class SparseIndex {
         }
     }
 
-    /** Frees unused memory; the segment is full. */
+    /** Frees unused memory, once no more entries are expected. */
     void trim() {
         runs = Arrays.copyOf(runs, Math.max(used, 2 * FIELDS));
     }

@@ -19,7 +19,7 @@ import org.mapdb.serializer.SerializerStringDelta2;
  */
 @SuppressWarnings("unchecked") // a replacement has the type of its original
 final class CorrectedSerializers {
-    /** Serializers of immutable values with {@code equals} and a specified hash. */
+    /** Serializers of immutable values with {@code equals} and a hash code that is the same in every process. */
     private static final List<Serializer<?>> OF_PLAIN_VALUES = List.of(
             Serializer.STRING,
             Serializer.STRING_ORIGHASH,

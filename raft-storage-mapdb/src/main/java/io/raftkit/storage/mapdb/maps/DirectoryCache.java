@@ -19,7 +19,7 @@ import org.mapdb.Store;
  * <p>This is deliberately no {@code StoreBinary}, because lookups would then scan the stored bytes and bypass the cache.
  */
 final class DirectoryCache extends RecordCache {
-    /** Shorter directories are quick to decode, and so many that they would evict the others. */
+    /** Shorter directories are quick to decode, and so numerous that caching them would evict the long ones. */
     static final int MIN_LENGTH = 64;
 
     private final Store store;

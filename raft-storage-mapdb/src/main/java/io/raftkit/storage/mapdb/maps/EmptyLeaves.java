@@ -53,7 +53,7 @@ final class EmptyLeaves {
     private final SortedTree tree;
     private final Comparator<Object> order;
 
-    /** By {@link Gap#after}. Guarded by this object. */
+    /** The known empty key ranges, keyed by {@link Gap#after}. Guarded by this object. */
     private final TreeMap<@Nullable Object, Gap> gaps;
 
     private volatile boolean hasGaps;
@@ -67,7 +67,7 @@ final class EmptyLeaves {
         this.gaps = new TreeMap<>(Comparator.nullsFirst(order));
     }
 
-    /** Updates the gaps for a leaf that is about to be stored. */
+    /** Updates the empty key ranges in {@link #gaps} for a leaf that is about to be stored. */
     synchronized void written(TreeNode leaf) {
         boolean isEmpty = tree.size(leaf) == 0;
         if (!isEmpty && !hasGaps) {

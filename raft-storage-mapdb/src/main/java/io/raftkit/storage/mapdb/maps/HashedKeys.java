@@ -19,7 +19,7 @@ public final class HashedKeys<K> implements Serializer<K> {
     /** The multiplier of Fibonacci hashing: MapDB uses the high bits of a hash first. */
     private static final int GOLDEN_RATIO = 0x9e37_79b9;
 
-    /** Which keys are hashed by their serialized bytes. The constant names are stored. */
+    /** Which keys are hashed by their serialized bytes. The constant names are stored on disk: do not rename them. */
     enum ByBytes {
         NONE,
         /** Keys that contain an object with an identity hash code. See {@link IdentityHashes}. */

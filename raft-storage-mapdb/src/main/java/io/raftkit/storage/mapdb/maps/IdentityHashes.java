@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * others that inherit it from {@link Object}. It does not see into fields that are closed to reflection.
  */
 final class IdentityHashes {
-    /** Ends the search in a key that refers to itself. */
+    /** The depth limit of the search, so that it ends for a key that refers to itself. */
     private static final int MAX_DEPTH = 8;
 
     /** How a class is hashed: by identity, or else from {@code fields}, which its {@code hashCode()} may use. */

@@ -96,7 +96,7 @@ final class Internals {
         return (byte[]) get(wrapper, "dictionary");
     }
 
-    /** The map's own array, with a lock for each segment. */
+    /** The map's internal array (not a copy), with a lock for each segment. */
     static ReadWriteLock[] locks(HTreeMap<?, ?> map) {
         return (ReadWriteLock[]) get(map, "locks");
     }

@@ -90,7 +90,7 @@ final class LeafValues<V> extends ComputedValues<V> implements GroupSerializer<V
         return Values.of(inside, ids);
     }
 
-    /** Takes all values into the leaf, and releases their records. */
+    /** Moves the values that are in separate records back into the leaf, and releases those records. */
     Object moveInside(Object leaf) {
         Object values = leaf;
         for (int position = 0; position < valueArraySize(leaf); position++) {
@@ -110,7 +110,7 @@ final class LeafValues<V> extends ComputedValues<V> implements GroupSerializer<V
         return Values.of(append(groups, ((Values) first).inside, ((Values) second).inside, 0), ids);
     }
 
-    /** Appends the elements of {@code more}, from a position on, to a group. */
+    /** Returns the MapDB value array {@code group} followed by the elements of {@code more} from {@code from} on. */
     static <T> Object append(GroupSerializer<T> groups, Object group, Object more, int from) {
         Object all = group;
         for (int position = from; position < groups.valueArraySize(more); position++) {

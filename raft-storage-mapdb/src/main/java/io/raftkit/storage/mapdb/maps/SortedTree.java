@@ -24,8 +24,8 @@ import org.mapdb.serializer.GroupSerializer;
  * written, and merges sparse nodes, which MapDB never does. Merging waits for the next commit: within a command, an
  * iterator may be removing the entries.
  *
- * <p>The left one of two nodes survives, and the root keeps two children, because the map remembers the first node of
- * each level. Used by the thread that changes the state.
+ * <p>When two nodes merge, the left one survives, and the root keeps two children, because the map remembers the first
+ * node of each level. Used by the thread that changes the state.
  */
 final class SortedTree {
     /**
@@ -33,7 +33,7 @@ final class SortedTree {
      */
     private static final int MAX_LEAF_BYTES = 32 * LeafValues.MAX_INSIDE_BYTES;
 
-    /** If more leaves become sparse between two commits, only the range of their keys is kept. */
+    /** The most sparse leaves whose ids are kept between two commits. For further ones, only a key range is kept. */
     private static final int MAX_NOTED_LEAVES = 1 << 14;
 
     private final BTreeMap<Object, Object> map;
@@ -67,7 +67,10 @@ final class SortedTree {
         return emptyLeaves;
     }
 
-    /** The bytes of a node that is about to be stored. */
+    /**
+     * Serializes a node that is about to be stored. For a leaf, also notes whether it is empty or sparse, and may move
+     * large values to separate records.
+     */
     byte[] encode(long id, Node written) throws IOException {
         TreeNode node = Internals.open(written);
         byte[] bytes = encode(written, node);
@@ -140,8 +143,9 @@ final class SortedTree {
     }
 
     /**
-     * A leaf with the last entry of an earlier one. It keeps the link and the lower bound of {@code empty}, which a
-     * descending search checks. So its keys are out of order, and it must never be stored.
+     * Builds a substitute for the leaf {@code empty}, with the last entry of the leaf {@code earlier}. It keeps the
+     * link and the lower bound of {@code empty}, which a descending search checks. So its keys are out of order, and it
+     * must never be stored.
      */
     TreeNode withLastEntryOf(TreeNode earlier, TreeNode empty) {
         int count = size(earlier);
@@ -267,7 +271,10 @@ final class SortedTree {
         return hasMerged;
     }
 
-    /** Merges a child and the next one, if the result is not about to be split again. */
+    /**
+     * Merges a child with the next one if either is empty or the result is at most 3/4 full, unless they are the root's
+     * only two children. Returns whether it did.
+     */
     private boolean mergeChildren(long parentId, int index) {
         TreeNode parent = read(parentId);
         long[] children = parent.children();
@@ -304,7 +311,7 @@ final class SortedTree {
         return new TreeNode(flags, right.link(), LeafValues.append(keys, first, right.keys(), 1), joined);
     }
 
-    /** Takes all values back into their leaves. */
+    /** Moves all values that are in separate records back into their leaves. */
     void moveInside() {
         if (values instanceof LeafValues<?> leaf) {
             for (long id = firstLeaf(); id != 0; ) {

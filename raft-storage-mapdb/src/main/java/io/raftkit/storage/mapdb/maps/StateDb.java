@@ -8,8 +8,9 @@ import org.mapdb.Serializer;
 import org.mapdb.serializer.GroupSerializer;
 
 /**
- * A {@link DB} that prepares each map or sorted set that is opened. Those of {@link StateMaps} are constructed with
- * their {@link CorrectedSerializers}; those that the application opens itself get them afterwards.
+ * A {@link DB} that adds caches and workarounds for MapDB's bugs to each map or sorted set that is opened. Maps from
+ * {@link StateMaps} are constructed with their {@link CorrectedSerializers}; collections that the application opens
+ * itself get them afterwards.
  */
 public final class StateDb extends DB {
     /** @param cachedNodes how many inner nodes of sorted maps, and directories of hash maps, to keep on the heap */

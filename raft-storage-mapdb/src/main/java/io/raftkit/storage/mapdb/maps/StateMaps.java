@@ -32,7 +32,7 @@ public final class StateMaps {
     private static final Logger LOG = LoggerFactory.getLogger(StateMaps.class);
     private static final String PLACEMENTS = "raftkit.placements";
 
-    /** The number of keys to spot-check when opening a map whose placement is recorded. */
+    /** The number of keys to spot-check when opening a hash map whose {@link ByBytes} mode is recorded. */
     private static final int SAMPLE = 64;
 
     private static final List<Serializer<?>> OF_BYTES =
@@ -60,7 +60,8 @@ public final class StateMaps {
     private Atomic.@Nullable String stored;
 
     /**
-     * Reads the stored placements, if they belong to {@code position}, the position of the last commit of {@code db}.
+     * Reads the stored {@link ByBytes} mode of each hash map, if the modes were stored with {@code position}, the
+     * position of the last commit of {@code db}.
      */
     public StateMaps(DB db, Bytes position) {
         this.db = db;
@@ -83,7 +84,7 @@ public final class StateMaps {
         return Long.toHexString(checksum.getValue());
     }
 
-    /** Adds the placements to the commit with this position. */
+    /** Stores the {@link ByBytes} mode of each hash map with a checksum of {@code position}, for the next commit. */
     public synchronized void store(Bytes position) {
         if (placements.isEmpty()) {
             return;

@@ -41,10 +41,10 @@ public final class StateStore implements StoreBinary {
     /** The id of the record that counts values stored outside leaves. MapDB reserves this id but never uses it. */
     private static final long OUTSIDE_COUNT = CC.RECID_MAX_RESERVED;
 
-    /** The heap that an entry of {@link #retired} takes besides the record. */
+    /** The heap bytes that an entry of {@link #retired} takes besides the record. */
     private static final int RETIRED_OVERHEAD_BYTES = 80;
 
-    /** A larger buffer for nodes is not used again. */
+    /** {@link #nodeOutput} is replaced, instead of reused, once it has grown beyond this size. */
     private static final int MAX_OUTPUT_BYTES = 1 << 15;
 
     private final boolean isReadOnly;
@@ -82,7 +82,7 @@ public final class StateStore implements StoreBinary {
      * A store that can be changed.
      *
      * @param maxRetiredBytes the size of deleted records to keep on the heap for iterators
-     * @param mayDelete whether the next commit has room to delete a record; otherwise that becomes {@link Garbage}
+     * @param mayDelete whether the next commit has room to delete a record; if not, the record becomes {@link Garbage}
      */
     public StateStore(Records records, long maxRetiredBytes, BooleanSupplier mayDelete) {
         this(records, false, maxRetiredBytes, mayDelete, () -> {});
@@ -113,7 +113,10 @@ public final class StateStore implements StoreBinary {
         }
     }
 
-    /** Continues with the same records in another format. Readers wait meanwhile. */
+    /**
+     * Replaces the {@link Records} with the result of {@code conversion}, which changes their format. Readers wait
+     * meanwhile.
+     */
     public synchronized void convert(UnaryOperator<Records> conversion) {
         records = conversion.apply(records);
         retired.clear();
@@ -169,7 +172,7 @@ public final class StateStore implements StoreBinary {
     /**
      * Takes the values of the open sorted maps back into their leaves, where earlier releases expect them.
      *
-     * @return false if another map has values outside
+     * @return false if a map that is not open still has values outside its leaves
      */
     public boolean moveValuesInside() {
         isUnpacking = true;
@@ -204,13 +207,16 @@ public final class StateStore implements StoreBinary {
         return id;
     }
 
-    /** Schedules an outside value for deletion at the next commit, provided that its leaf is written successfully. */
+    /**
+     * Schedules a value that is stored outside its leaf for deletion by a commit, provided that the leaf is written
+     * successfully.
+     */
     void releaseOutside(long id) {
         requireWritable();
         dropped.add(id);
     }
 
-    /** Deletes a record that an iterator may still refer to. */
+    /** Deletes a record, but keeps a copy on the heap for a while, because an iterator may still refer to it. */
     synchronized void retire(long id) {
         byte[] record = records.get(id);
         if (record == null) {
@@ -366,7 +372,7 @@ public final class StateStore implements StoreBinary {
         }
     }
 
-    /** An empty buffer, which is valid until the next call. */
+    /** An empty buffer for serializing a node, which is valid until the next call. */
     DataOutput2 nodeOutput() {
         nodeOutput.pos = 0;
         return nodeOutput;

@@ -13,7 +13,7 @@ record TreeNode(int flags, long link, Object keys, Object values) {
     static final int LEFT_EDGE = 4;
     static final int RIGHT_EDGE = 2;
 
-    /** The last key of a leaf is not only its bound, but has a value. */
+    /** The flag of a leaf whose last key is an entry with a value, not only the leaf's upper bound. */
     static final int HAS_LAST_KEY = 1;
 
     boolean is(int flag) {

@@ -114,7 +114,7 @@ final class DataFile implements Closeable {
         return writer.size();
     }
 
-    /** The error for damage to {@code what}, which takes {@code length} bytes of this file. */
+    /** The exception for corruption of {@code what}, which takes {@code length} bytes at offset {@code from}. */
     DamagedStateException damaged(String what, long from, long length) {
         return new DamagedStateException(
                 "the state is damaged: " + what + " in " + path + ", bytes " + from + " to " + (from + length - 1),

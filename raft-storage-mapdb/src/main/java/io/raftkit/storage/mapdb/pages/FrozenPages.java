@@ -17,18 +17,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pages as of one commit, while later ones replace them. Before a page is replaced, the old one is copied to a
- * temporary file. So the cost is that of the pages that change, not of the whole state.
+ * A read-only view of the pages as of one commit, while later commits replace them. Before a page is replaced, the old
+ * one is copied to a temporary file. So the cost is that of the pages that change, not of the whole state.
  */
 public final class FrozenPages implements PageSource, Closeable {
     private static final int CACHED_PAGES = 1024;
 
-    /** The suffix of all temporary files. */
+    /** The suffix of the temporary files that {@link #deleteRemains} deletes. */
     static final String SUFFIX = ".frozen";
 
     private static final int PAGES_PER_CHUNK = 1024;
 
-    /** The places of the copies of consecutive pages. Arrays, because a map would take 2 % of the state's size. */
+    /**
+     * The temporary-file positions and checksums of the copies of a range of pages. Arrays, because a map would take 2
+     * % of the state's size.
+     */
     private static final class Chunk {
         /** Position in the temporary file, in pages from 1 on; 0 if the page was not replaced, -1 if it was zero. */
         final int[] places = new int[PAGES_PER_CHUNK];
@@ -56,7 +59,7 @@ public final class FrozenPages implements PageSource, Closeable {
     /** Pages with a lower number are not read any more. */
     private long start;
 
-    /** Why this can no longer be read; null if it can. */
+    /** Why this view can no longer be read; null if it can. */
     private @Nullable String problem;
 
     FrozenPages(PageFile file, Path directory, Collection<Page> unwritten, Consumer<FrozenPages> onClose) {
@@ -80,7 +83,7 @@ public final class FrozenPages implements PageSource, Closeable {
         }
     }
 
-    /** All pages with a higher number are zero. */
+    /** The page number from which on all pages are zero. */
     public long end() {
         return end;
     }
@@ -108,7 +111,7 @@ public final class FrozenPages implements PageSource, Closeable {
         return (int) (number % PAGES_PER_CHUNK);
     }
 
-    /** Releases the pages before {@code number}, so that later commits need not copy them. */
+    /** Declares that the pages before {@code number} will not be read again, so later commits need not copy them. */
     public synchronized void releaseBefore(long number) {
         if (number < start) {
             throw new IllegalStateException("a captured state can be written only once");
@@ -158,7 +161,10 @@ public final class FrozenPages implements PageSource, Closeable {
         throw new UnsupportedOperationException("a captured state cannot be changed");
     }
 
-    /** Copies the pages that {@code next} are about to replace. If that fails, this can no longer be read. */
+    /**
+     * Copies the old versions of the pages in {@code next} to the temporary file, before a commit overwrites them. If
+     * that fails, this view can no longer be read.
+     */
     @SuppressWarnings("ReferenceEquality") // the same collection, not an equal one
     synchronized void keep(Collection<Page> next) {
         if (next == unwritten || problem != null) {
@@ -187,7 +193,7 @@ public final class FrozenPages implements PageSource, Closeable {
         chunk.places[slot(number)] = checksum == 0 ? -1 : copy(number);
     }
 
-    /** Appends a page to the temporary file, and returns its place. */
+    /** Appends a page to the temporary file, and returns its position there, in pages from 1. */
     private int copy(long number) throws IOException {
         if (copied == null) {
             copied = new DataFile(directory.resolve(System.identityHashCode(this) + SUFFIX));

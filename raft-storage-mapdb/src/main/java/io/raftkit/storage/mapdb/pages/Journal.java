@@ -10,15 +10,15 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pages of the last commit, until they have replaced the old ones. The file holds one commit, which the next one
- * overwrites:
+ * The pages of the last commit, until they have replaced the old ones in the {@link PageFile}. The file holds one
+ * commit, which the next one overwrites:
  *
  * <pre>
  *   magic, blocks of checksums before and after, number of pages │ number, page │ number, page │ ... │ checksum of all
  * </pre>
  *
- * @param blocksBefore how many blocks the checksums had before this commit
- * @param blocksAfter how many they have after it
+ * @param blocksBefore the number of checksum blocks in the {@link PageFile} before this commit
+ * @param blocksAfter that number after this commit
  * @param pages the changed pages
  */
 record Journal(int blocksBefore, int blocksAfter, Collection<Page> pages) {
@@ -65,7 +65,10 @@ record Journal(int blocksBefore, int blocksAfter, Collection<Page> pages) {
         return target.rewind();
     }
 
-    /** Loads the pages, and repeats the commit in {@code journal} if a crash has interrupted it. */
+    /**
+     * Loads the page checksums of {@code file}, and repeats the commit in {@code journal} if a crash has interrupted
+     * it.
+     */
     static void recover(DataFile journal, PageFile file, StateDamage damage) throws IOException {
         Journal last = read(journal);
         if (last == null && file.isHalfReplaced()) {

@@ -13,10 +13,10 @@ final class Page {
     /** The index in the cache's list of evictable pages; -1 if the page is pinned. */
     int slot = -1;
 
-    /** The number of the commit that will contain the last change to this page. */
+    /** The number of the commit that will contain the last change to this page; 0 if the page is clean. */
     long commit;
 
-    /** Whether it differs from the page on disk. */
+    /** Whether the page is dirty: changed, and not yet written to the {@link PageFile}. */
     boolean isChanged;
 
     /** Whether it was used since the cache last looked for a page to drop. */

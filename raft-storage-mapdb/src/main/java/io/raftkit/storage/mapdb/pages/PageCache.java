@@ -23,12 +23,12 @@ final class PageCache {
 
     private int hand;
 
-    /** @param limit how many pages may stay that have not changed */
+    /** @param limit the maximum number of clean pages to cache */
     PageCache(int limit) {
         this.limit = limit;
     }
 
-    /** A page, from the file if it is not on the heap. */
+    /** Returns a page, reading it from {@code file} if it is not cached. */
     Page get(long number, PageFile file) throws IOException {
         int chunk = (int) (number / PAGES_PER_CHUNK);
         @Nullable Page[] pages = chunk < chunks.length ? chunks[chunk] : null;
@@ -42,7 +42,7 @@ final class PageCache {
         return page;
     }
 
-    /** Whether this page is on the heap, and not another version of it. */
+    /** Whether the cache holds this very {@link Page} object, rather than another version of the page or none. */
     boolean has(Page page) {
         return chunks[(int) (page.number / PAGES_PER_CHUNK)][(int) (page.number % PAGES_PER_CHUNK)] == page;
     }

@@ -67,7 +67,8 @@ final class PageFile implements Closeable {
     /**
      * Reads the checksums.
      *
-     * @param last the last commit, which a crash may have interrupted in these files; null if none was
+     * @param last the last commit, which a crash may have left half written in these files; null if the journal holds
+     *     none
      */
     void load(@Nullable Journal last) throws IOException {
         int count = last == null ? blockCount() : last.blocksAfter();
@@ -114,7 +115,7 @@ final class PageFile implements Closeable {
         return isHeader(header) && header.getInt(REPLACING_AT) != 0;
     }
 
-    /** A block of the checksums; zeros after the end of the file. */
+    /** Reads a block of the checksum file, where block 0 is the header. Bytes beyond the file's end are zero. */
     private ByteBuffer block(int index) throws IOException {
         ByteBuffer block = ByteBuffer.allocate(PAGE_BYTES);
         long left = checksums.size() - (long) index * PAGE_BYTES;
@@ -175,7 +176,7 @@ final class PageFile implements Closeable {
         return block < known.length ? known[block][(int) (number % PER_BLOCK)] : 0;
     }
 
-    /** All pages that were ever written have a lower number. */
+    /** An exclusive upper bound for the numbers of all pages that were ever written. */
     long end() {
         return (long) blocks.length * PER_BLOCK;
     }
@@ -298,7 +299,7 @@ final class PageFile implements Closeable {
         }
     }
 
-    /** Gives the space of forgotten pages back to the file system. */
+    /** Truncates the page file to {@code end} pages, after {@link #forgetFrom}. */
     void truncate(long end) throws IOException {
         pages.truncate(end * PAGE_BYTES);
     }

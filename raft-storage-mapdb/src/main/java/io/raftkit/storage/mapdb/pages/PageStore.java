@@ -51,7 +51,7 @@ public final class PageStore implements PageSource, Closeable {
 
     private long nextCommit = 1;
 
-    /** How many pages were added to {@link #changed}, or read back, since those were last spilled. */
+    /** How many pages were added to {@link #changed}, or loaded back from {@link Spills}, since the last spill. */
     private int unspilled;
 
     private Spills spills;
@@ -145,22 +145,22 @@ public final class PageStore implements PageSource, Closeable {
         return committing != null;
     }
 
-    /** Whether there is no commit. */
+    /** Whether the files hold no pages yet. */
     public boolean isEmpty() {
         return file.end() == 0;
     }
 
-    /** All pages that were ever committed have a lower number. */
+    /** An exclusive upper bound for the numbers of all pages that were ever committed. */
     public long end() {
         return file.end();
     }
 
-    /** Declares, directly after opening, that the last commit does not use the pages from this one on. */
+    /** Declares, directly after opening, that the last commit does not use the pages from number {@code end} on. */
     public synchronized void endsAt(long end) {
         file.forgetFrom(end);
     }
 
-    /** A file for the owner of the pages, which the next start deletes. */
+    /** The path of a scratch file for the caller. The next {@link #open} deletes the file. */
     public Path temporaryFile() {
         return directory.resolve("records" + FrozenPages.SUFFIX);
     }
@@ -278,7 +278,7 @@ public final class PageStore implements PageSource, Closeable {
     /**
      * Begins a commit of all changes so far. The result must be finished, on any thread, before the next one.
      *
-     * @param end the pages from this one on are not used, and the files may shrink
+     * @param end the first unused page number; the files may shrink to it
      */
     public synchronized Commit commit(long end) {
         requireIntact();
@@ -401,7 +401,7 @@ public final class PageStore implements PageSource, Closeable {
         endCommit(spills::takeOver);
     }
 
-    /** The pages as of the last commit that has begun. Close the result. */
+    /** Returns a read-only view of the pages as of the last commit that has begun. Close the result. */
     public synchronized FrozenPages freeze() {
         requireIntact();
         FrozenPages view =
