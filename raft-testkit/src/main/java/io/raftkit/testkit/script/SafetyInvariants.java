@@ -59,7 +59,7 @@ final class SafetyInvariants {
         return one != null && one.entry().equals(entry);
     }
 
-    /** A server has lost its disk, and with it its term. */
+    /** A server has lost its disk, so its term may now be lower than in the messages that it has sent. */
     void wiped(NodeId id) {
         spoken.remove(id);
     }

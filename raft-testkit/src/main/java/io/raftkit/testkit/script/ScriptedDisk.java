@@ -120,7 +120,7 @@ final class ScriptedDisk {
         arriving.add(effect);
     }
 
-    /** Makes the received snapshot durable; returns null if there is none. */
+    /** Makes the oldest pending received snapshot durable, and returns its effect; null if none is pending. */
     Effect.@Nullable FetchSnapshot received() {
         Effect.FetchSnapshot effect = arriving.poll();
         if (effect != null) {
@@ -205,7 +205,7 @@ final class ScriptedDisk {
         snapshot = null;
     }
 
-    /** Restores the state after a crash. */
+    /** Drops all writes and received snapshots that are not durable, as a crash does, and returns the log. */
     RecoveredLog recover() {
         waiting.clear();
         arriving.clear();

@@ -23,7 +23,7 @@ final class ScriptedDriver implements Effect.Visitor {
     private final ScriptedCluster cluster;
     private final Consumer<Input> core;
 
-    /** The cluster that the core has last reported. It survives crashes. */
+    /** The cluster id of the configuration that the core reported last. It survives crashes. */
     private ClusterId clusterId = ClusterId.NONE;
 
     private @Nullable Configuration configuration;
@@ -50,7 +50,7 @@ final class ScriptedDriver implements Effect.Visitor {
         configuration = null;
     }
 
-    /** Drops messages from other clusters, as a node does. */
+    /** Handles a message, unless it comes from another cluster: a real node drops such messages too. */
     void receive(InFlight received) {
         if (received.isOf(clusterId)) {
             receive(received.from(), received.message());

@@ -67,7 +67,7 @@ final class ScriptedNetwork {
                         && one.message() instanceof Message.InstallSnapshot);
     }
 
-    /** Removes messages, to deliver or to drop them. */
+    /** Removes and returns the selected messages in flight, which the caller then delivers or drops. */
     List<InFlight> take(MessageSelection which) {
         return take(underWay, which);
     }

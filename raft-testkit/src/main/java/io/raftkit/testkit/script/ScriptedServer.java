@@ -30,7 +30,7 @@ final class ScriptedServer {
     static final int ALL = Integer.MAX_VALUE;
 
     /**
-     * The endpoints and the role that a server is started with.
+     * The endpoints and the suffrage that a server is started with.
      *
      * @param members the members of its cluster, or the servers to ask if it is to join one
      * @param joinAs the suffrage to join with; null if the server is one of the members
@@ -186,7 +186,7 @@ final class ScriptedServer {
         step(new Input.Tick());
     }
 
-    /** Reports a failed write to the core, which sends its last messages, then stops. */
+    /** Reports a failed write to the core, which sends its last messages; then crashes the server. */
     void failToWrite() {
         step(new Input.WriteFailed());
         crash();
@@ -197,7 +197,10 @@ final class ScriptedServer {
         now += milliseconds * 1_000_000;
     }
 
-    /** Advances the clock until the core no longer hears a leader, but not beyond its next deadline. */
+    /**
+     * Advances the clock by an election timeout, so that the core no longer counts its leader as alive, but stops just
+     * before the core's next deadline.
+     */
     void forgetLeader() {
         if (isUp()) {
             long overdue = now + config.electionTimeout().toNanos();
@@ -205,7 +208,10 @@ final class ScriptedServer {
         }
     }
 
-    /** Makes the oldest {@code most} writes durable; returns false if there were none. */
+    /**
+     * Makes the oldest {@code most} writes durable, and with {@link #ALL} also a received snapshot. Returns false if
+     * nothing became durable.
+     */
     boolean sync(int most) {
         boolean hasReceived = most == ALL && receiveSnapshot();
         long sequence = disk.sync(most);

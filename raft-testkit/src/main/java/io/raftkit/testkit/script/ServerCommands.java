@@ -154,7 +154,7 @@ final class ServerCommands {
         return names.stream().map(name -> new Endpoint(NodeId.of(name), name)).toList();
     }
 
-    /** Starts new servers. Unless the script names others, they are configured with all servers that exist. */
+    /** Starts new servers. Their list of members is the names after "of", or else all old and new servers. */
     private void start(List<String> words) {
         int of = words.indexOf("of");
         List<String> named = of < 0 ? words : words.subList(0, of);

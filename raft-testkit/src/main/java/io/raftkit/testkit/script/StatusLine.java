@@ -20,7 +20,7 @@ final class StatusLine {
         return status.role().name().toLowerCase(Locale.ROOT) + leader + ", term " + status.term();
     }
 
-    /** The configuration, if it is not the first one. */
+    /** Formats the node's configuration; empty if it has none, or the initial one at index 1. */
     private static String members(NodeStatus status) {
         long index = status.configurationIndex();
         return index <= 1 ? "" : ", configuration " + index + " " + ConfigurationSyntax.of(status.configuration());
@@ -30,7 +30,7 @@ final class StatusLine {
         return state.votedFor() == null ? "no vote" : "vote " + state.votedFor();
     }
 
-    /** The durable state, if it differs from the written one: writes or a compaction are not durable yet. */
+    /** Formats the durable hard state and the durable log, each only if pending writes make it differ. */
     private static String notDurable(ScriptedDisk disk) {
         HardState state = disk.durableState();
         boolean sameState = state.equals(disk.hardState());

@@ -102,7 +102,7 @@ public final class Cluster {
     }
 
     /**
-     * Returns the leader of the latest term; lets virtual time pass until a majority follows it.
+     * Lets virtual time pass until a majority of all nodes follows one leader, and returns that leader.
      *
      * @throws AssertionError if no leader has a majority within 100 election timeouts
      */
@@ -111,12 +111,12 @@ public final class Cluster {
         return Objects.requireNonNull(track());
     }
 
-    /** Lets virtual time pass until all nodes have applied all committed entries. */
+    /** Lets virtual time pass until all nodes are up and have applied all committed entries. */
     public void untilAllAgree() {
         untilAgree(nodes());
     }
 
-    /** Lets virtual time pass until these nodes have applied all committed entries. */
+    /** Lets virtual time pass until these nodes are up and have applied all committed entries. */
     public void untilAgree(Collection<NodeId> nodes) {
         runUntil(
                 "an equal state on " + nodes,

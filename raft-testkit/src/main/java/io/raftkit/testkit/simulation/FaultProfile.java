@@ -17,13 +17,16 @@ public enum FaultProfile {
     NONE,
     /** Occasional crashes, partitions, pauses and hanging disks; each kind every 8 to 20 virtual seconds on average. */
     GENTLE,
-    /** Swarm testing: the seed disables each kind of fault, or makes it rare or frequent. Calm periods lie in between. */
+    /**
+     * Swarm testing: the seed disables each kind of fault, or makes it rare or frequent. Periods without faults lie in
+     * between.
+     */
     SWARM;
 
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
     private static final long THINK = Duration.ofMillis(100).toNanos();
 
-    /** Adapts the plan that a seed gave to this profile. */
+    /** Adapts the {@link RunPlan} that was drawn from the seed to this profile. */
     RunPlan applyTo(RunPlan plan) {
         return switch (this) {
             case NONE -> withFaults(plan, new Nemesis.Rates(0, 0, 0, 0, SECOND, false), GreyFailures.Rates.NONE);

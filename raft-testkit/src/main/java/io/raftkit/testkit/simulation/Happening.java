@@ -3,7 +3,7 @@ package io.raftkit.testkit.simulation;
 import java.time.Duration;
 
 /**
- * A change of leadership, a fault or a recovery in a running simulation.
+ * A change of leadership, a fault or the end of a fault in a running simulation.
  *
  * @param at virtual time since the start of the run
  * @param kind what changed

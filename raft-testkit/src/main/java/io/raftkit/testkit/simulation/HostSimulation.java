@@ -60,7 +60,7 @@ public final class HostSimulation {
         this.seed = seed;
     }
 
-    /** Creates the simulation of {@code seed}, which {@code raftkit.seed} replaces as in {@link Simulation#of}. */
+    /** Creates the simulation of {@code seed}, or of the system property {@code raftkit.seed} if that is set. */
     public static HostSimulation of(long seed) {
         return new HostSimulation(Replay.seedOr(seed));
     }
@@ -109,8 +109,9 @@ public final class HostSimulation {
     }
 
     /**
-     * Tests a shared log. Each host keeps it in a directory of a {@link io.raftkit.testkit.files.CrashFileSystem}, and
-     * a crash of the host is a power failure. Configure the log to free space in pieces of a few KiB.
+     * Tests a {@link SharedLog}, which holds the logs of all groups of a host. Each host keeps that log in a directory
+     * of a {@link io.raftkit.testkit.files.CrashFileSystem}, and a crash of the host is a power failure. Configure the
+     * log to free space in pieces of a few KiB.
      *
      * @param logs opens the log in the given directory; called at each start of each host. The log must do its blocking
      *     work on {@link SharedLog.Context#disk}

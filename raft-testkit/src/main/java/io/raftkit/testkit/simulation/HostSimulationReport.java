@@ -19,7 +19,8 @@ import java.time.Duration;
  * @param recreations groups that were deleted and created again
  * @param moves replicas moved
  * @param drains hosts drained
- * @param wakeUps quiet groups that lost their leader, and elected another one without a request
+ * @param wakeUps idle groups without heartbeats of their own that lost their leader, and elected another one without a
+ *     request
  */
 public record HostSimulationReport(
         long seed,

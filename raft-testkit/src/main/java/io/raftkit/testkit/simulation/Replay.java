@@ -18,7 +18,7 @@ final class Replay {
         return Long.getLong(SEED, seed);
     }
 
-    /** The part of the run that a replay command keeps; empty for the whole run. */
+    /** The faults, clients and time to which a replay command reduces the run, as text; empty for the whole run. */
     static String kept() {
         return System.getProperty(KEPT, "");
     }

@@ -38,9 +38,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The seed decides everything: the size of the cluster, its settings, and which faults occur when. A run has two
  * phases. In the first, the network loses, delays and duplicates messages, links fail, and nodes pause, crash and lose
- * unsynced writes, while clients write and read; calm periods let the log grow in between. In the second, the faults
- * end, except that in a quarter of the seeds a tolerable number of nodes stays broken. Then the cluster must elect a
- * leader, answer every request, and bring all other nodes to the same state.
+ * unsynced writes, while clients write and read; periods without faults let the log grow in between. In the second, the
+ * faults end, except that in a quarter of the seeds a tolerable number of nodes stays broken. Then the cluster must
+ * elect a leader, answer every request, and bring all other nodes to the same state.
  *
  * <pre>{@code
  * for (long seed = 0; seed < 200; seed++) {
@@ -48,7 +48,8 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>The nodes run the production code; the simulation replaces only the {@linkplain io.raftkit.spi ports}.
+ * <p>The nodes run the production code; the simulation replaces only the {@linkplain io.raftkit.spi adapters}: storage,
+ * network and event loops.
  */
 public final class Simulation {
     private final long seed;
@@ -123,8 +124,8 @@ public final class Simulation {
     }
 
     /**
-     * Sets the length of the longest command, up to 1 MiB; default 200. The limits of the nodes are small, so that a
-     * run reaches them. A longer command fails the run.
+     * Sets the length of the longest command, up to 1 MiB; default 200. The nodes' size limits are kept small, so that
+     * a run reaches them. A command above those limits fails the run.
      */
     public Simulation maxCommandBytes(int bytes) {
         checkCommandBytes(bytes);
@@ -194,13 +195,16 @@ public final class Simulation {
         return this;
     }
 
-    /** Wraps the log store of each node, so that tests of the simulator can break it. */
+    /** Wraps the log store of each node, so that tests of the simulator can make the store misbehave. */
     Simulation logs(UnaryOperator<LogStore> logs) {
         systemUnderTest = systemUnderTest.withLogs(logs);
         return this;
     }
 
-    /** Enables only some oracles, so that tests of the simulator can show what the others find. */
+    /**
+     * Enables only the selected oracles (property checkers), so that tests of the simulator can show what these find
+     * without the rest.
+     */
     Simulation oracles(Predicate<Observer> enabled) {
         systemUnderTest = systemUnderTest.withOracles(enabled);
         return this;
@@ -268,7 +272,7 @@ public final class Simulation {
         return plan(profile::applyTo);
     }
 
-    /** Changes the plan that the seed gave. */
+    /** Adds a change to the {@link RunPlan} that is drawn from the seed; changes apply in the order of the calls. */
     Simulation plan(UnaryOperator<RunPlan> change) {
         UnaryOperator<RunPlan> previous = planChange;
         planChange = plan -> change.apply(previous.apply(plan));
@@ -296,7 +300,7 @@ public final class Simulation {
         return this;
     }
 
-    /** Sets a listener for changes of leadership, faults and recoveries; it is called while the simulation runs. */
+    /** Sets a listener for leader changes, faults and the ends of faults; it is called while the simulation runs. */
     public Simulation listener(Consumer<Happening> listener) {
         this.listener = listener;
         return this;
@@ -309,8 +313,8 @@ public final class Simulation {
     }
 
     /**
-     * Minimises a failing run: searches for a shorter run that violates the same property, adds it to the error
-     * message, and writes its timeline as an HTML page. This takes as long as several hundred runs.
+     * Makes {@link #run} minimise a run that fails: it searches for a shorter run that violates the same property, adds
+     * it to the error message, and writes its timeline as an HTML page. This takes as long as several hundred runs.
      *
      * @param directory for the page, whose file name contains the seed
      * @param progressed receives a line of text now and then during the search
@@ -336,7 +340,7 @@ public final class Simulation {
         return prepare(reduction, expectation);
     }
 
-    /** Creates a run for the minimiser, whose history the user does not receive. */
+    /** Creates a run for the {@link Minimiser}. Its client history is not passed to the user's consumer. */
     private SimulationRun prepare(Reduction kept) {
         return prepare(kept, expectation == null ? null : expectation.withoutConsumer());
     }
@@ -384,7 +388,10 @@ public final class Simulation {
         }
     }
 
-    /** Minimises a failed run and writes the page of the result. */
+    /**
+     * Minimises a failed run, writes the shortest run's HTML timeline to {@code file}, and returns the failure with a
+     * description of that run.
+     */
     private SimulationFailure minimised(Minimiser.FailedRun failed, Path file) {
         Minimiser.Result shortest = Minimiser.minimise(this::prepare, reduction, failed, progress);
         SimulationFailure explained =

@@ -11,7 +11,7 @@ import java.time.Duration;
  * @param simulated virtual time that passed
  * @param events tasks that ran on the event loops
  * @param messages messages delivered
- * @param members nodes in the cluster, including spare ones
+ * @param members nodes in the cluster, including those that are not initial members
  * @param elections elections won
  * @param committed entries committed
  * @param acknowledged client requests that succeeded
@@ -21,7 +21,7 @@ import java.time.Duration;
  * @param wipes disks that lost their data
  * @param breakdowns nodes that stopped or refused to start because of an injected disk fault
  * @param congestions reports from the network to a node that a link to a peer is congested
- * @param leftBroken nodes that stayed broken in the liveness phase
+ * @param leftBroken nodes that stayed broken after the faults ended, while liveness was checked
  * @param configurations configurations committed
  * @param changes membership changes that succeeded
  * @param transfers transfers of leadership that succeeded

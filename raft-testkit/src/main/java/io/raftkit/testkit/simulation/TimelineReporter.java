@@ -12,7 +12,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Reports changes of leadership, faults and recoveries to the listener of a simulation. */
+/** Reports changes of leadership, faults and the ends of faults to the listener of a simulation. */
 final class TimelineReporter implements Observer {
     private final VirtualTime time;
     private final Consumer<Happening> listener;

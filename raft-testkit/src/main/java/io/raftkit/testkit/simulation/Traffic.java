@@ -1,6 +1,6 @@
 package io.raftkit.testkit.simulation;
 
-/** Not used any more: present because {@link Passage} is a public type of the released jar. */
+/** Unused; kept only because {@link Passage} is a public type of the released jar. */
 interface Traffic {
     /** Replaced by {@code io.raftkit.testkit.simulation.environment.NetworkObserver}. */
     interface Passage {

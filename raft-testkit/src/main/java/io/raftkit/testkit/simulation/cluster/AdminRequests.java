@@ -25,7 +25,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** Sends membership changes and transfers of leadership to nodes, and checks that the answers are true. */
+/**
+ * Sends membership changes and transfers of leadership to nodes, and checks the answers: a successful change must be in
+ * the committed log, and a request based on an outdated configuration must be refused.
+ */
 @SuppressWarnings("deprecation") // a request goes to one chosen node, and is not forwarded
 public final class AdminRequests implements Observer {
     private static final String NAME = "Admin Requests";
@@ -41,7 +44,7 @@ public final class AdminRequests implements Observer {
     private static final class Request {
         private final String what;
 
-        /** The process that received the request; it cannot answer after its end. */
+        /** The process that received the request; it cannot answer once it has crashed or stopped. */
         private final VirtualTime.Owner process;
 
         /** Whether the request refers to an outdated configuration, and so must be refused. */
@@ -63,7 +66,7 @@ public final class AdminRequests implements Observer {
         }
     }
 
-    /** The incarnation of a disk that was wiped. */
+    /** A made-up incarnation that matches no disk; it stands for a disk that was wiped. */
     private static final Incarnation LOST_DISK = new Incarnation(new UUID(0, 1));
 
     private final SimulatedCluster cluster;
@@ -79,7 +82,7 @@ public final class AdminRequests implements Observer {
         this.cluster = cluster;
     }
 
-    /** Gives up all requests to a process. */
+    /** Forgets the pending requests to this node process; later answers to them are ignored. */
     public void abandon(VirtualTime.Owner process) {
         pending.removeIf(request -> request.process.equals(process));
     }
@@ -90,7 +93,7 @@ public final class AdminRequests implements Observer {
         return pending.size();
     }
 
-    /** The configurations that were requested and may still be committed. */
+    /** The configurations requested from processes that are still running and have not answered. */
     List<Configuration> pendingTargets() {
         List<Configuration> pendingTargets = new ArrayList<>();
         for (Request request : pending) {

@@ -23,7 +23,7 @@ public final class ClientCalls {
     private final Counters counters;
     private long requests;
 
-    /** Counts the outcomes in {@code counters}. */
+    /** Creates an instance that counts the outcomes of requests in {@code counters}. */
     public ClientCalls(Observers observers, Trace trace, Counters counters) {
         this.observers = observers;
         this.trace = trace;

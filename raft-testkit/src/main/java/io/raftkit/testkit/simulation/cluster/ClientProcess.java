@@ -28,9 +28,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process without a node, whose sessions reach the cluster as those of raft-client do: through one server, and
- * through the next one after a failure. Requests over one connection arrive in their order; when it breaks, requests
- * and answers on it are lost.
+ * A simulated client process that runs no node. Its sessions reach the cluster like those of the raft-client module:
+ * through one server, and through the next one after a failure. Requests over one connection arrive in their order;
+ * when it breaks, requests and answers on it are lost.
  */
 public final class ClientProcess implements RaftAccess, SessionLink, VirtualTime.Owner, Observer {
     private static final int TIMEOUTS_PER_REQUEST = 4;
@@ -42,7 +42,7 @@ public final class ClientProcess implements RaftAccess, SessionLink, VirtualTime
     private final EventLoop loop;
     private int preferred;
 
-    /** When the last request over the present connection arrives. */
+    /** The virtual time at which the last request sent over the current connection reaches the server. */
     private long lastArrival;
 
     private long pausedUntil = Long.MIN_VALUE;
@@ -152,7 +152,7 @@ public final class ClientProcess implements RaftAccess, SessionLink, VirtualTime
         return network.minDelayNanos() + Draw.exponential(random, network.meanDelayNanos());
     }
 
-    /** Whether the connection survives the next message. */
+    /** Draws whether the next request or answer gets through, according to the network's loss rate. */
     private boolean isConnected() {
         return !Draw.chance(random, cluster.settings().network().loss());
     }
@@ -190,7 +190,7 @@ public final class ClientProcess implements RaftAccess, SessionLink, VirtualTime
         loop.schedule(delay.toNanos(), task);
     }
 
-    /** The process runs until the simulation ends. */
+    /** Ignores {@code action}, because this process is never closed. */
     @Override
     public void onClose(Runnable action) {}
 

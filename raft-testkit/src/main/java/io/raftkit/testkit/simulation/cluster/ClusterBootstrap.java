@@ -28,7 +28,7 @@ public final class ClusterBootstrap {
     /** The addresses of machines that have moved. */
     private final Map<NodeId, Endpoint> moved = new TreeMap<>();
 
-    /** Wrong lists of first members, by the node that gets them. */
+    /** Deliberately wrong lists of initial members, by the node that is started with the list. */
     private final Map<NodeId, List<Endpoint>> wrongLists = new TreeMap<>();
 
     private boolean hasRealAddresses;
@@ -62,12 +62,15 @@ public final class ClusterBootstrap {
         moved.put(id, new Endpoint(id, address));
     }
 
-    /** Starts a node of the new cluster with this list of members, until {@link #correctLists}. */
+    /**
+     * Makes later starts of a node use this wrong list of members, until {@link #correctLists} is called or the cluster
+     * commits a configuration.
+     */
     public void startWith(NodeId id, List<Endpoint> wrong) {
         wrongLists.put(id, wrong);
     }
 
-    /** Corrects all lists of members; nodes read them when they start. */
+    /** Drops the wrong lists of {@link #startWith}; each node gets the right members at its next start. */
     public void correctLists() {
         wrongLists.clear();
     }
@@ -77,7 +80,7 @@ public final class ClusterBootstrap {
         return !committedLog.configurations().isEmpty();
     }
 
-    /** Creates a builder with the members that the node knows. */
+    /** Creates the builder for a node's next start, with its list of members or the nodes that it asks to join. */
     RaftNodeBuilder builder(SimulatedNode node) {
         List<Endpoint> wrong = wrongLists.get(node.id());
         if (wrong != null && !isBootstrapped()) {
@@ -93,8 +96,8 @@ public final class ClusterBootstrap {
     }
 
     /**
-     * Returns the node itself and the members from its own log and from the last committed configuration. Before the
-     * first one is committed, returns the initial members instead.
+     * Returns the node itself and the members from its own log and from the last committed configuration. Until a
+     * configuration is committed, the initial members take the place of the committed one.
      */
     private SortedMap<NodeId, Endpoint> known(SimulatedNode node) {
         SortedMap<NodeId, Endpoint> known = new TreeMap<>();

@@ -30,7 +30,7 @@ public record ClusterSettings(
             new SimulatedNetwork.Conditions(100 * MICRO, MILLI, 0, 0, 0, 0, true);
     private static final DiskConditions HEALTHY_DISK = new DiskConditions(MILLI / 2, 0, 0, 0, 2);
 
-    /** Room for what the simulator and a session add to a command. */
+    /** The bytes reserved for the headers that the simulator and a session add to a command. */
     private static final int COMMAND_HEADERS = 56;
 
     /** Returns settings with a fast network, fast disks, exact clocks and no losses. */
@@ -48,7 +48,7 @@ public record ClusterSettings(
         return new ClusterSettings(members, spares, other, network, disk, jitterNanos, drift);
     }
 
-    /** Raises the limits of the nodes as far as a user's command of this length needs. */
+    /** Raises the nodes' byte limits, where necessary, so that a user's command of this length is accepted. */
     public ClusterSettings withCommandsOf(int bytes) {
         int longest = Math.max(config.maxCommandBytes(), bytes + COMMAND_HEADERS);
         return with(config.toBuilder()
@@ -84,7 +84,10 @@ public record ClusterSettings(
         return new ClusterSettings(members, spares, config, lossless, HEALTHY_DISK, jitterNanos, drift);
     }
 
-    /** The hardware of a calm period: messages arrive in their order, as over a connection, and disks are fast. */
+    /**
+     * Returns the settings for a period without faults: messages arrive in their order, as over a connection, and disks
+     * are fast.
+     */
     public ClusterSettings withCalmHardware() {
         var ordered = new SimulatedNetwork.Conditions(100 * MICRO, 0, 0, 0, 0, 0, false);
         var fast = new DiskConditions(0, 0, 0, disk.lazyCompaction(), disk.snapshotsKept());
@@ -92,14 +95,14 @@ public record ClusterSettings(
     }
 
     /**
-     * The policy that takes snapshots at fixed intervals, also of a state on disk. Empty if the nodes follow their
-     * default schedule.
+     * The policy that takes snapshots at fixed intervals, even of a {@code DurableStateMachine}. Empty if the nodes
+     * follow their default schedule.
      */
     public Optional<SnapshotPolicy> snapshotPolicy() {
         return config.snapshotGrowth() > 0 ? Optional.empty() : Optional.of(SnapshotPolicy.of(config));
     }
 
-    /** Replaces the number of spare nodes and the error of the clocks. */
+    /** Replaces the number of nodes that may join later, and the clock drift. */
     public ClusterSettings with(int moreMachines, double otherDrift) {
         return new ClusterSettings(members, moreMachines, config, network, disk, jitterNanos, otherDrift);
     }

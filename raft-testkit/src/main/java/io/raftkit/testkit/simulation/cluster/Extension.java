@@ -45,7 +45,7 @@ public interface Extension {
         return Optional.empty();
     }
 
-    /** Wraps a state machine on the heap after the simulation has wrapped it. */
+    /** Wraps a state machine that is not durable, around the simulation's own {@code ObservedStateMachine}. */
     default StateMachine outermost(StateMachine observed) {
         return observed;
     }
@@ -76,12 +76,15 @@ public interface Extension {
         return 1;
     }
 
-    /** The part of a result that the oracles require to be equal on all nodes. */
+    /** The part of a command's result that the simulation requires to be equal on all nodes. */
     default Bytes commonPart(Bytes result) {
         return result;
     }
 
-    /** Whether this extension causes risks of this kind, and checks them in place of the oracles. */
+    /**
+     * Whether this extension causes {@link Risk}s of this kind and checks them itself, so that the simulation's own
+     * checks ignore them.
+     */
     default boolean checks(Risk.Kind kind) {
         return false;
     }

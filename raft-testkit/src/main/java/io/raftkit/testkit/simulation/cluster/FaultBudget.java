@@ -23,8 +23,8 @@ public final class FaultBudget implements Observer {
     private final List<NodeId> first;
 
     /**
-     * Nodes that lost their disk before the cluster committed its first configuration, which may still contain the old
-     * disks.
+     * Nodes that lost their disk before the cluster committed its first configuration, which may still name the
+     * incarnations of their old disks.
      */
     private final Set<NodeId> lostBeforeBootstrap = new HashSet<>();
 
@@ -45,15 +45,15 @@ public final class FaultBudget implements Observer {
         return cluster.oracles().committedLog();
     }
 
-    /** Whether this node may lose its disk. */
+    /** Whether each current or pending configuration keeps a majority of intact disks if this node is wiped. */
     public boolean canLoseDisk(NodeId id) {
         boolean mayBegin = !committedLog().configurations().isEmpty() || canBootstrapWithout(id);
         return mayBegin && canRunWithout(member -> member.id().equals(id));
     }
 
     /**
-     * Whether every possible configuration keeps a majority without these members and without those that lost their
-     * disk.
+     * Whether each of the {@link #possibleConfigurations} keeps a majority without the {@code missing} members and
+     * without those that lost their disk.
      */
     public boolean canRunWithout(Predicate<Member> missing) {
         return possibleConfigurations().stream()
@@ -108,7 +108,7 @@ public final class FaultBudget implements Observer {
         return 2 * intact > voters.size() + more;
     }
 
-    /** Whether the member lost the disk that the configuration names. */
+    /** Whether the member has a known incarnation that differs from that of its node's current disk. */
     public boolean hasLostDisk(Member member) {
         return !member.incarnation().equals(Incarnation.UNKNOWN)
                 && !member.incarnation().equals(cluster.node(member.id()).incarnation());

@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which faults of a run are injected. Every fault that occurs at one moment passes through this class, which
- * numbers it. A replay of a minimised run admits only the listed ones.
+ * Decides which faults of a run are injected. Every discrete fault, such as a crash, passes through this class, which
+ * numbers it. A replay of a minimised run admits only the faults that the minimiser kept.
  *
  * <p>The same seed and the same faults give the same run. Fault injectors draw all random numbers before they ask for
  * admission, so that leaving out a fault changes the rest of the run as little as possible.

@@ -82,7 +82,7 @@ final class NodeProcess implements VirtualTime.Owner, NodeListener {
         return failing;
     }
 
-    /** The number of tasks and timers that wait on its event loops. */
+    /** The number of tasks and timers that wait on the event loops of this process. */
     int backlog() {
         return loops == null ? 0 : loops.backlog();
     }
@@ -149,7 +149,7 @@ final class NodeProcess implements VirtualTime.Owner, NodeListener {
         node.stateDisk().crash(random);
     }
 
-    /** Reports to the observers if the last event changed the status. */
+    /** Notifies the observers if the last event changed the node's {@link NodeStatus}. */
     void reportStatus() {
         if (terminated || raft == null || status == null) {
             return;

@@ -34,7 +34,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The nodes, network, disks and clocks of a simulation, and the oracles that check them. */
+/** The nodes, network, disks and clocks of a simulation, and the {@link Oracles} that check Raft's properties. */
 public final class SimulatedCluster implements Machines {
     final SkippedTime skipped = new SkippedTime();
 
@@ -111,7 +111,10 @@ public final class SimulatedCluster implements Machines {
         return time;
     }
 
-    /** Moves the time of the log ahead by {@code total}, in equal steps until this virtual time. */
+    /**
+     * Advances the timestamps of new log entries by {@code total}, in 50 equal steps within the next {@code until}
+     * nanoseconds of virtual time.
+     */
     public void skipTime(Duration total, long until) {
         int steps = total.isZero() ? 0 : 50;
         for (int i = 1; i <= steps; i++) {
@@ -210,13 +213,14 @@ public final class SimulatedCluster implements Machines {
         nodes.values().stream().limit(settings.members()).forEach(SimulatedNode::start);
     }
 
-    /** The faults injected so far. */
+    /** The schedule that admits faults, and lists those injected so far. */
     public FaultSchedule schedule() {
         return schedule;
     }
 
     /**
-     * Injects a fault, unless the period is calm, or the replay of a minimised run leaves it out.
+     * Injects a fault, unless a {@linkplain #calm calm period} suppresses it, or the replay of a minimised run leaves
+     * it out.
      *
      * @param what describes the fault; evaluated later or never
      * @param action injects the fault; it must not draw random numbers, so that a run without this fault changes little
@@ -235,7 +239,7 @@ public final class SimulatedCluster implements Machines {
         });
     }
 
-    /** Adds a line to the trace. */
+    /** Adds a line to the {@link Trace}, the recent events that a failure report prints. */
     public void note(String what) {
         observers.noted(what);
     }
@@ -302,7 +306,7 @@ public final class SimulatedCluster implements Machines {
         }
     }
 
-    /** Whether no faults are injected at present. */
+    /** Whether the run is in a {@linkplain #calm calm period}, in which no faults are injected. */
     public boolean isCalm() {
         return isCalm;
     }

@@ -108,7 +108,7 @@ public final class SimulatedNode implements Machine {
         joinAs = suffrage;
     }
 
-    /** Gives the node further settings from its next start on. */
+    /** Sets a callback that configures the node's builder at each later start; replaces the previous callback. */
     public void configure(Consumer<RaftNodeBuilder> further) {
         settings = further;
     }
@@ -122,7 +122,7 @@ public final class SimulatedNode implements Machine {
         newestFeatures = features;
     }
 
-    /** The newest feature level that the node supports. A joining node has the level of the members. */
+    /** The newest feature level that the node supports; always {@link Levels#NEWEST} for a node that asks to join. */
     int newestFeatures() {
         return joinAs == null ? newestFeatures : Levels.NEWEST;
     }
@@ -162,7 +162,10 @@ public final class SimulatedNode implements Machine {
         }
     }
 
-    /** Handles a node that refuses to start: correct after an injected fault, otherwise an error. */
+    /**
+     * Handles a node that refuses to start: leaves it down if an injected fault or the {@link Extension} explains the
+     * refusal, and otherwise rethrows {@code why}.
+     */
     private void handleRefusedStart(NodeProcess begun, RaftException why) {
         boolean isOfDisk = faults.explains(why);
         if (!isOfDisk && !cluster.extension().handles(GroupId.DEFAULT, id, why)) {
@@ -208,8 +211,8 @@ public final class SimulatedNode implements Machine {
     }
 
     /**
-     * Makes the node the only member of a new cluster. It must be down, and the oracles require that it has all
-     * committed entries.
+     * Makes the node the only member of a new cluster. It must be down, and must have all committed entries: the
+     * simulation checks that none is lost.
      */
     public Evidence recover() {
         LogStore log = cluster.extension().log(id, new OfflineLogStore(disk, cluster.hashes()));
@@ -319,7 +322,7 @@ public final class SimulatedNode implements Machine {
         cluster.observers().hung(id, time);
     }
 
-    /** Ends all faults of the machine. */
+    /** Ends the machine's pause and its temporary disk faults. Crashes a process whose disk has already failed. */
     void endFaults() {
         pausedUntil = Long.MIN_VALUE;
         faults.resume();

@@ -31,7 +31,7 @@ final class StateDisk {
         return extension.outermost(new ObservedStateMachine(opened, view, observer, extension::commonPart));
     }
 
-    /** The process ends without a power failure. */
+    /** Closes the state machine, if it is closeable, when its process ends. */
     void close() {
         observed = null;
         if (machine instanceof AutoCloseable closeable) {
@@ -44,7 +44,7 @@ final class StateDisk {
         }
     }
 
-    /** The power fails, often during a commit. */
+    /** Simulates a power failure for a durable state machine, often while it commits its state to disk. */
     void crash(RandomGenerator random) {
         ObservedDurableStateMachine crashed = observed;
         if (crashed == null) {

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * @param queries draws a query
  * @param stores opens the log store of a node in a directory; null for the simulated store
  * @param logs wraps the log store of a node; only tests of the simulator use this
- * @param oracles selects the enabled oracles; only tests of the simulator disable some
+ * @param oracles selects the enabled property checkers; only tests of the simulator disable some
  * @param applicationVersion the version that all nodes declare
- * @param extension adds features to the run
+ * @param extension hooks through which RaftKit's own tests exercise further features
  */
 public record SystemUnderTest(
         Function<Path, StateMachine> machines,

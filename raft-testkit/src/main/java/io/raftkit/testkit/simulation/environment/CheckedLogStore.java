@@ -115,7 +115,10 @@ final class CheckedLogStore implements LogStore, RiskSource {
         return track(store.reset(lastIncluded), change);
     }
 
-    /** Applies a change to the node's view. When the change is durable, the observers learn it before the node. */
+    /**
+     * Applies a change to the log in {@link NodeView}. When the change is durable, the observers are notified before
+     * the returned stage completes.
+     */
     private CompletionStage<Void> track(CompletionStage<Void> stage, Change change) {
         change.apply(view.log());
         pending.add(change);
@@ -202,7 +205,7 @@ final class CheckedLogStore implements LogStore, RiskSource {
         detached = true;
     }
 
-    /** Records what the next process may recover. A store that failed to open leaves that unchanged. */
+    /** Records in {@link ExpectedLog} which contents the next process may recover, unless this store never opened. */
     void recordPossible() {
         if (isOpen) {
             contents.recordPossible(possible(), compacted);

@@ -7,7 +7,9 @@ public interface CrashableSharedLog extends SharedLog {
     /** Makes pending writes durable soon; called when all disk faults end. */
     void flushSoon();
 
-    /** Lets the power fail during one of the next changes of the disk. Call {@link #crash} after them. */
+    /**
+     * Lets the power fail during one of the next changes of the disk. The caller must call {@link #crash} afterwards.
+     */
     void powerOffSoon();
 
     /** Simulates a crash: unsynced writes may be lost, and the store no longer reports anything. */

@@ -8,7 +8,7 @@ import java.util.random.RandomGenerator;
  * @param meanLatencyNanos mean time until a write is durable; exponentially distributed
  * @param stallProbability share of writes that stall
  * @param maxStallNanos longest additional latency of a write that stalls
- * @param lazyCompaction share of compactions that the log store postpones
+ * @param lazyCompaction share of compactions that the log store skips, leaving the entries to a later compaction
  * @param snapshotsKept how many of the newest snapshots the store retains
  */
 public record DiskConditions(

@@ -21,7 +21,7 @@ public final class Draw {
         return random.nextBoolean() ? 0 : one(random, intervals);
     }
 
-    /** Returns 0 (off) in half of all cases, otherwise one of the strengths. */
+    /** Returns 0 (off) in half of all cases, otherwise one of the given values, such as fault probabilities. */
     public static double zeroOrOneOf(RandomGenerator random, Double... strengths) {
         return random.nextBoolean() ? 0 : one(random, strengths);
     }

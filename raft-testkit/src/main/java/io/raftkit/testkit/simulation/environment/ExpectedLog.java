@@ -29,7 +29,7 @@ final class ExpectedLog {
     }
 
     /**
-     * Returns the possible content that the store has recovered.
+     * Returns the element of {@link #possible} that matches the log that the store has recovered.
      *
      * @throws Violation if the store recovered anything else
      */

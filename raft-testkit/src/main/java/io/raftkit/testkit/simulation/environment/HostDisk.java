@@ -9,10 +9,13 @@ public interface HostDisk {
     /**
      * Creates the shared log of the next process.
      *
-     * @param replicas returns the disk of a replica that is being opened
+     * @param replicas returns the {@link StoreContext} of a replica that is being opened
      */
     CrashableSharedLog open(Function<GroupId, StoreContext> replicas);
 
-    /** Describes how the files exceed their limit; empty if they do not. All replicas must have been opened. */
+    /**
+     * Describes how the log's files exceed the size allowed for their live entries; empty if they do not. All replicas
+     * must have been opened.
+     */
     Optional<String> excess();
 }

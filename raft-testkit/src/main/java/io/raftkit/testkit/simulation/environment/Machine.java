@@ -6,24 +6,27 @@ import io.raftkit.model.NodeId;
 public interface Machine {
     NodeId id();
 
-    /** The injected faults of its disk and clocks. */
+    /** The injected faults of this machine's disk and clocks. */
     MachineFaults faults();
 
-    /** Whether its process is running. */
+    /** Whether this machine's process is running. */
     boolean isUp();
 
-    /** Whether its process has ever started. */
+    /** Whether this machine's process has ever started. */
     boolean hasEverStarted();
 
-    /** Whether one of its nodes considers itself a leader. */
+    /** Whether a node on this machine considers itself a leader. */
     boolean isLeading();
 
-    /** Starts its process if that is down. */
+    /** Starts this machine's process if it is down. */
     void start();
 
-    /** Suspends it until {@code time}: like a pause, but its monotonic clock stands still as well. */
+    /** Suspends this machine until {@code time}: like a pause, but its monotonic clock stands still as well. */
     void suspend(long time);
 
-    /** Pauses the next thread that reads the two clocks between its readings, if the process runs. */
+    /**
+     * If the process runs, pauses its next read of the wall clock by {@code nanos}, so that this reading and the
+     * preceding one of the monotonic clock are apart.
+     */
     void pauseBetweenClocks(long nanos);
 }

@@ -26,7 +26,7 @@ public final class MachineFaults {
         NONE,
         /** A record in the middle of the log is corrupt. The log store finds this when it opens. */
         LOG,
-        /** The latest snapshot is corrupt. A reader finds this at its end. */
+        /** The latest snapshot is corrupt. Reading it fails just before its last byte. */
         SNAPSHOT,
         /** The latest snapshot is so corrupt that the snapshot store does not list it. */
         SNAPSHOT_UNREADABLE
@@ -48,7 +48,7 @@ public final class MachineFaults {
     private long wallClockOffsetMillis;
     private Runnable onBreakdown = () -> {};
 
-    // The latest suspension, and the duration of those before it.
+    // Start and end of the machine's latest suspension, and the total duration of all earlier ones.
     private long suspendedAt;
     private long resumedAt;
     private long suspendedBefore;
@@ -63,7 +63,7 @@ public final class MachineFaults {
         hungUntil = until;
     }
 
-    /** Whether no write to the log becomes durable any more, not even after {@link #heal}. */
+    /** Sets whether the disk hangs permanently: no log write becomes durable, not even after {@link #heal}. */
     public void hangForGood(boolean hangs) {
         hangsForGood = hangs;
     }
@@ -105,8 +105,8 @@ public final class MachineFaults {
     }
 
     /**
-     * Creates the clocks of the next process. Each has another error of the wall clock, to which the jumps of the
-     * machine are added.
+     * Creates the clocks of the next process. Each process gets a new random wall-clock error of up to an hour, to
+     * which the jumps of {@link #stepClock} are added.
      */
     public LocalClock newClock(double rate, RandomGenerator source) {
         long base = source.nextLong() >> 8;
@@ -145,12 +145,12 @@ public final class MachineFaults {
         onBreakdown = task;
     }
 
-    /** The node stopped or refused to start because of its disk. */
+    /** Runs the {@link #onBreakdown} task: the node has stopped or refused to start because of its disk. */
     public void brokeDown() {
         onBreakdown.run();
     }
 
-    /** Ends all faults of the disk. */
+    /** Ends all faults of the disk, except {@link #hangForGood}. */
     public void heal() {
         hungUntil = 0;
         fullUntil = 0;
@@ -208,7 +208,7 @@ public final class MachineFaults {
         userStoreAffected = true;
     }
 
-    /** The log store under test was opened again. */
+    /** Undoes {@link #userStoreAffected()}, because the log store under test is being opened again. */
     public void userStoreOpened() {
         userStoreAffected = false;
     }
@@ -255,8 +255,8 @@ public final class MachineFaults {
 
     /**
      * Whether an injected disk fault explains why a node stopped. This is so if the fault is among the causes. It is
-     * also so for any storage failure while a log store under test has a bad disk, or while the snapshot before the
-     * start of the log is corrupt.
+     * also so for any storage failure after a log store under test has met a full or failing disk, or while the latest
+     * snapshot is corrupt.
      */
     public boolean explains(Throwable failure) {
         boolean isStorage = false;

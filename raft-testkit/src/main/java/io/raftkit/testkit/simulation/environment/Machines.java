@@ -20,12 +20,15 @@ public interface Machines {
     /** Whether the machines use the simulator's own log stores, into which a corrupt record can be injected. */
     boolean hasSimulatedLogs();
 
-    /** Runs {@code action}, unless the simulation leaves this fault out. */
+    /** Runs {@code action}, which injects a fault, unless faults are suspended or a replay leaves this one out. */
     void inject(FaultKind kind, Supplier<String> what, Runnable action);
 
     /** Cuts the power of a machine, if it is up. */
     void crash(NodeId id);
 
-    /** Gives a machine an empty disk, unless the others cannot do without its data. One that is up crashes first. */
+    /**
+     * Gives a machine an empty disk, unless the other machines cannot do without its data. If the machine is wiped
+     * while up, it crashes first.
+     */
     void wipeIfTolerable(NodeId id);
 }

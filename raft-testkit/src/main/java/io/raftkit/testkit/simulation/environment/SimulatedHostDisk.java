@@ -120,7 +120,7 @@ public final class SimulatedHostDisk implements HostDisk {
             }
         }
 
-        /** The replicas share their syncs, so all fail together. */
+        /** Fails the shared log and the stores of all opened replicas, because they share their syncs. */
         private void fail(StorageException cause) {
             if (failure == null) {
                 failure = cause;

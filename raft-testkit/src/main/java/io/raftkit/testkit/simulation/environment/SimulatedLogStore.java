@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A log store in memory. Writes are readable at once, and become durable in order after the latency of the disk.
  *
- * <p>A sync that fails and a full disk are permanent failures: the store reports neither that write nor any later one
- * as durable. Some of these writes may still be on the disk when the log is opened again.
+ * <p>A sync that fails and, unless the log is shared, a full disk are permanent failures: the store reports neither
+ * that write nor any later one as durable. Some of these writes may still be on the disk when the log is opened again.
  *
  * <p>A crash keeps a random prefix of the unsynced writes, which may end within a write. These are exactly the outcomes
  * that {@link LogWrite} allows.
@@ -63,7 +63,7 @@ public final class SimulatedLogStore implements CrashableLogStore {
     private @Nullable EventLoop loop;
     private DiskListener listener = DiskListener.NONE;
 
-    /** Fails the other replicas of a shared log; null for the log of a standalone node. */
+    /** Fails the shared log with all its replicas, including this one; null for the log of a standalone node. */
     private @Nullable Consumer<StorageException> sharedFailure;
 
     private boolean waitsForSpace;

@@ -136,7 +136,7 @@ public final class SimulatedNetwork {
         }
     }
 
-    /** Cuts a link until {@link #repairLinks} is called. The end of an earlier fault does not restore it. */
+    /** Cuts a link until {@link #repairLinks} is called. {@link #restoreLinks()} does not restore it. */
     public void breakLink(NodeId from, NodeId to) {
         cut(from, to);
         broken.add(new Link(from, to));
@@ -154,12 +154,12 @@ public final class SimulatedNetwork {
         restoreLinks();
     }
 
-    /** Restores all links from and to a node, except those of {@link #breakLink}. */
+    /** Restores all links from and to a node, except those cut by {@link #breakLink}. */
     public void restoreLinks(NodeId node) {
         restoreLinks(link -> link.from().equals(node) || link.to().equals(node));
     }
 
-    /** Restores all links, except those of {@link #breakLink}. */
+    /** Restores all links, except those cut by {@link #breakLink}. */
     public void restoreLinks() {
         restoreLinks(link -> true);
     }
@@ -228,8 +228,8 @@ public final class SimulatedNetwork {
     }
 
     /**
-     * Returns how long a message waits for the bandwidth of its link. If the link drops it, notifies the sender of the
-     * congestion.
+     * Returns how long a message waits for the bandwidth of its link. Empty if the link drops it; at the first of
+     * consecutive drops, the sender is notified of the congestion.
      */
     private OptionalLong queueing(Packet packet) {
         ThrottledLink throttled = throttledLinks.get(packet.link);
@@ -289,7 +289,7 @@ public final class SimulatedNetwork {
         }
         Envelope carried = conditions.encoded ? encodeAndDecode(envelope) : envelope;
         deliverLater(new Packet(sender, to, carried, networkObserver.sent(from, to, envelope.message())));
-        // Never duplicate a forwarded proposal: the leader would append it twice, as clients have no sessions.
+        // Never duplicate a forwarded proposal: the leader would append it twice, unless its client uses a session.
         boolean mayDuplicate = !(envelope.message() instanceof Message.ForwardProposals);
         if (mayDuplicate && Draw.chance(random, conditions.duplication)) {
             deliverLater(new Packet(sender, to, carried, networkObserver.sent(from, to, envelope.message())));

@@ -18,7 +18,7 @@ public final class SkippedTime {
     private final Map<NodeId, LongFunction<CompletableFuture<?>>> nodes = new LinkedHashMap<>();
     private Duration sum = Duration.ZERO;
 
-    /** Returns its argument if it can be skipped. */
+    /** Returns {@code time}; throws {@link IllegalArgumentException} unless it is from 0 to 100 years. */
     public static Duration checked(Duration time) {
         if (time.isNegative() || time.compareTo(MOST) > 0) {
             throw new IllegalArgumentException("the time to skip must be 0 to 100 years in total, but is " + time);
@@ -27,7 +27,7 @@ public final class SkippedTime {
     }
 
     /**
-     * Registers a node that starts, and lets it skip the total so far.
+     * Registers a node that starts, and advances its clock for log timestamps by the total skipped so far.
      *
      * @param skipTo takes the total of skipped milliseconds; its result completes when new commands have that time
      */
@@ -39,8 +39,8 @@ public final class SkippedTime {
     }
 
     /**
-     * Lets all nodes skip {@code time}. Returns a future for each node, which completes when that node has skipped it.
-     * A node that has stopped never confirms.
+     * Advances the clock that each node uses for log timestamps by {@code time}. Returns a future for each node, which
+     * completes when that node has skipped it. A node that has stopped never confirms.
      */
     public synchronized Map<NodeId, CompletableFuture<?>> skip(Duration time) {
         sum = checked(sum.plus(checked(time)));

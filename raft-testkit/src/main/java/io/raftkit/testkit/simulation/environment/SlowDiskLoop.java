@@ -56,7 +56,7 @@ final class SlowDiskLoop implements EventLoop {
         }
     }
 
-    /** Runs all waiting tasks soon. */
+    /** Schedules all waiting tasks to run without the disk's latency. */
     void flushSoon() {
         lastDoneAt = loop.nanoTime();
         tasks.forEach(task -> loop.execute(this::runNext));

@@ -14,7 +14,7 @@ import java.util.random.RandomGenerator;
  * @param faults injected faults of the disk
  * @param random decides latencies, and which unsynced writes survive a crash
  * @param observers are notified of each write
- * @param hashes prefix hashes of all entries in the cluster
+ * @param hashes for each entry in the cluster, the hash of the log up to that entry
  */
 public record StoreContext(
         NodeView view,

@@ -166,7 +166,7 @@ public final class UserHostDisk implements HostDisk {
             files.powerOffAfter(random.nextInt(MAX_CHANGES_IN_CRASH / 2));
         }
 
-        /** In two of three crashes, the power fails during the next task of the store. */
+        /** Cuts the power; in two of three crashes, during or right after the log's next waiting disk task. */
         @Override
         public void crash() {
             List<CheckedLogStore> running =

@@ -19,7 +19,7 @@ public final class UserLogDisk {
         return files.directory("log");
     }
 
-    /** The log of a standalone node. */
+    /** The contents that the store must recover from these files. */
     ExpectedLog expected() {
         return expected;
     }

@@ -89,7 +89,7 @@ public final class UserLogStore implements CrashableLogStore, RiskSource {
         }
     }
 
-    /** In two of three crashes, the power fails during the next task of the store. */
+    /** Cuts the power; in two of three crashes, during or right after the store's next waiting disk task. */
     @Override
     public void crash() {
         store.detach();

@@ -50,13 +50,13 @@ public final class VirtualLoops implements SkippingLoops {
         this.jitterNanos = jitterNanos;
     }
 
-    /** Lets the node on these loops skip time with its cluster. */
+    /** Makes the node on these loops advance its log timestamps whenever {@code skipped} grows. */
     public VirtualLoops following(SkippedTime skipped, NodeId id) {
         skipping = skipTo -> skipped.connect(id, skipTo);
         return this;
     }
 
-    /** Sets the {@link #thresholdDivisor}. */
+    /** Sets the divisor for the node's fixed thresholds, such as an hour, so that a short run reaches them. */
     public VirtualLoops dividingThresholdsBy(int divisor) {
         thresholdDivisor = divisor;
         return this;

@@ -97,7 +97,10 @@ public final class VirtualTime {
         now = Math.max(now, time);
     }
 
-    /** Lets time pass in the middle of a task. All others wait, as on one processor: those that become due run late. */
+    /**
+     * Lets time pass in the middle of a task. All other tasks wait, as on one processor: those that become due run
+     * late.
+     */
     void stall(long nanos) {
         now += nanos;
     }
@@ -107,7 +110,7 @@ public final class VirtualTime {
         work += nanos;
     }
 
-    /** The time that the running task has taken so far. */
+    /** The nanoseconds that {@link #work(long)} has added to the running task so far. */
     long work() {
         return work;
     }

@@ -48,8 +48,8 @@ final class ConfigurationGenerator {
     }
 
     /**
-     * Draws a new address for a member. It is a made-up one, unless nodes need the real addresses to reach each other
-     * in this run.
+     * Draws a new address for a member. If nodes need the real addresses to reach each other in this run, returns the
+     * member's real address instead.
      */
     private String address(NodeId id) {
         String wrong = id + ":" + random.nextInt(7001, 7004);
@@ -80,9 +80,9 @@ final class ConfigurationGenerator {
     }
 
     /**
-     * Creates a member from a node outside of the cluster. Administrators name the incarnation of the disk mostly for
-     * nodes that have been members before. They also install the newest version, whose feature level the cluster may
-     * have begun to use without this node.
+     * Creates a member from a node outside of the cluster. The member names the incarnation of the disk in 3 of 4 cases
+     * if the node's log has entries, otherwise in 1 of 4. Also gives the node the newest feature level, which the
+     * cluster may have begun to use without it.
      */
     Member recruit(SimulatedNode node, Suffrage suffrage) {
         node.newestFeatures(Levels.NEWEST);

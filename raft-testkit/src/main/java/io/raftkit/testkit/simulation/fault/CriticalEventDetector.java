@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
-/** Detects critical events from the messages, writes and status changes of all nodes. */
+/** Detects {@link CriticalEvent}s from the messages, writes and status changes of all nodes. */
 public final class CriticalEventDetector implements Observer {
     private final BiConsumer<CriticalEvent, NodeId> listener;
     private final Map<NodeId, Long> rounds = new HashMap<>();

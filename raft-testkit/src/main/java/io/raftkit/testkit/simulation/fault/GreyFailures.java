@@ -35,7 +35,7 @@ public final class GreyFailures implements Observer {
         /** No grey failures. */
         public static final Rates NONE = new Rates(0, 0, 0, 0, 0);
 
-        /** Draws each rate, in units of the election timeout. */
+        /** Draws random rates; the intervals are multiples of the election timeout {@code timeout}. */
         public static Rates draw(RandomGenerator random, long timeout) {
             return new Rates(
                     Draw.zeroOrOneOf(random, 5 * timeout, 20 * timeout),
@@ -107,7 +107,7 @@ public final class GreyFailures implements Observer {
         return ids;
     }
 
-    /** Prefers leaders, whose faults have the largest effect: draws one of them in half of all cases. */
+    /** Draws a node: in half of all cases a leader, whose faults have the largest effect, otherwise any started one. */
     private NodeId anyNode() {
         List<NodeId> leaders = new ArrayList<>();
         for (SimulatedNode node : cluster.nodes()) {

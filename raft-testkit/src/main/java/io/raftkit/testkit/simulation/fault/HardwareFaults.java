@@ -35,7 +35,8 @@ public final class HardwareFaults implements Observer {
      * @param snapshots probability that an attempt to read or write a snapshot fails
      * @param halfOpen probability that a connection to a crashed node stays half-open for a while
      * @param leaseMillis leader lease that is configured soon after the start; 0 for none
-     * @param coreOnly whether only a {@code LivenessCore} recovers for the liveness phase
+     * @param coreOnly whether some nodes stay broken after the fault phase, so that only a {@code LivenessCore} must
+     *     make progress
      * @param seed seed of the random numbers of this injector
      * @param suspensionNanos between suspensions of a machine, whose monotonic clock then stands still; only if there
      *     is a lease
@@ -55,7 +56,10 @@ public final class HardwareFaults implements Observer {
         /** No such faults. */
         public static final Rates NONE = new Rates(0, 0, 0, 0, 0, 0, 0, 0, false, 0, 0);
 
-        /** Draws each rate, in units of the election timeout. */
+        /**
+         * Draws random rates, or {@link #NONE} in a quarter of all cases. Intervals are multiples of the election
+         * timeout {@code timeout}.
+         */
         public static Rates draw(SplittableRandom random, long timeout) {
             if (random.nextInt(4) == 0) {
                 return NONE;
@@ -85,13 +89,13 @@ public final class HardwareFaults implements Observer {
     private final long downNanos;
     private final SplittableRandom random;
 
-    /** A stream of its own for queue limits, so that they do not change the other draws. */
+    /** A separate random stream for the queue limits of slow links, so that they do not change the other draws. */
     private final SplittableRandom queues;
 
-    /** A separate random stream for suspensions. */
+    /** A separate random stream for deciding when and for how long machines are suspended. */
     private final SplittableRandom suspensions;
 
-    /** A separate random stream for pauses between the readings of two clocks. */
+    /** A separate random stream for pauses between a reading of the monotonic clock and one of the wall clock. */
     private final SplittableRandom readings;
 
     private boolean stopped;
@@ -174,7 +178,7 @@ public final class HardwareFaults implements Observer {
         return anyMachine(random);
     }
 
-    /** Prefers leaders: draws one of them in half of all cases. */
+    /** Draws a machine: in half of all cases one that runs a leader, if there is one; otherwise any. */
     private Machine anyMachine(SplittableRandom source) {
         List<Machine> all = machines.all();
         Machine any = all.get(source.nextInt(all.size()));
@@ -235,7 +239,10 @@ public final class HardwareFaults implements Observer {
                 () -> machine.faults().stepClock(millis));
     }
 
-    /** Pauses a thread between its readings of the two clocks, for up to a tenth of an election timeout. */
+    /**
+     * At random intervals, pauses a thread between its readings of the monotonic clock and the wall clock, for up to a
+     * tenth of an election timeout.
+     */
     private void pauseRepeatedly() {
         later(Draw.exponential(readings, rates.clockNanos()), () -> {
             Machine machine = anyMachine(readings);
@@ -285,8 +292,8 @@ public final class HardwareFaults implements Observer {
     }
 
     /**
-     * Repairs and restarts a node whose disk failed. A corrupt disk is replaced by an empty one, unless that exceeds
-     * the fault budget; then the simulation repairs the data, like an operator with a backup.
+     * Repairs and restarts a node whose disk failed. A corrupt disk is replaced by an empty one, unless the other
+     * machines cannot do without its data; then the simulation repairs the data, like an operator with a backup.
      */
     private void repairAndRestart(Machine machine) {
         if (stopped) {

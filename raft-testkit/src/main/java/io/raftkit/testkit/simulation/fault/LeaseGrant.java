@@ -6,7 +6,7 @@ import io.raftkit.testkit.simulation.cluster.SimulatedCluster;
 import io.raftkit.testkit.simulation.cluster.SimulatedNode;
 import io.raftkit.testkit.simulation.environment.VirtualTime;
 
-/** An administrator who asks leaders for a lease, until the cluster has committed one. */
+/** Asks leaders to enable the leader lease in the configuration, until such a configuration is committed. */
 public final class LeaseGrant {
     private static final int TIMEOUTS_PER_ATTEMPT = 3;
 
@@ -23,7 +23,7 @@ public final class LeaseGrant {
         }
     }
 
-    /** Asks no more. */
+    /** Stops requesting the lease. */
     public void stop() {
         stopped = true;
     }

@@ -20,9 +20,10 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests random membership changes and transfers of leadership, replaces disks, and starts and stops spare nodes; at
- * random times and at nodes in transition (see {@link TransitionDetector}). A node may refuse a request. Every
- * requested configuration keeps a majority of intact disks, so that the cluster can continue if it is committed.
+ * Requests random membership changes and transfers of leadership, replaces disks, and starts and stops nodes that are
+ * not members; at random times and whenever {@link TransitionDetector} triggers an operation. A node may refuse a
+ * request. Every requested configuration keeps a majority of intact disks, so that the cluster can continue if it is
+ * committed.
  */
 public final class MembershipChurn {
     /** Kinds of operations. */
@@ -49,13 +50,13 @@ public final class MembershipChurn {
      *
      * @param kinds enabled operations
      * @param everyNanos mean time between two operations
-     * @param trigger probability of an operation at a node in transition
+     * @param trigger probability of an additional operation when {@link TransitionDetector} reports a node
      */
     public record Plan(Set<Kind> kinds, long everyNanos, double trigger) {
         /** No operations. */
         public static final Plan NONE = new Plan(Set.of(), 0, 0);
 
-        /** Draws the enabled operations, and their frequency in units of the election timeout. */
+        /** Draws the enabled operations, and their mean interval as a multiple of the election timeout. */
         public static Plan draw(RandomGenerator random, long timeout) {
             if (random.nextInt(4) == 0) {
                 return NONE;
@@ -116,7 +117,10 @@ public final class MembershipChurn {
         });
     }
 
-    /** May request an operation at a node in transition. */
+    /**
+     * May schedule a random operation soon after {@link TransitionDetector} has reported a node. The operation need not
+     * involve that node.
+     */
     public void onTransition(NodeId id) {
         boolean hasPlan = !stopped && !plan.kinds().isEmpty();
         if (hasPlan && Draw.chance(random, plan.trigger())) {
@@ -199,7 +203,7 @@ public final class MembershipChurn {
                 .toList();
     }
 
-    /** Starts a node outside of the cluster, which then asks to join or waits until it is added. */
+    /** Starts a node that is not a member. Either it asks to join, or this method requests that it be added. */
     private void recruit() {
         List<SimulatedNode> outsiders = outsiders();
         if (!outsiders.isEmpty() && cluster.bootstrap().isBootstrapped()) {
@@ -250,7 +254,7 @@ public final class MembershipChurn {
         }
     }
 
-    /** Draws how a new node joins: half of them wait until the cluster adds them. */
+    /** Draws the suffrage that a new node requests; in half of all cases null: the node waits until it is added. */
     private @Nullable Suffrage joining() {
         return random.nextBoolean() ? null : Draw.one(random, Suffrage.LEARNER, Suffrage.OBSERVER);
     }

@@ -18,7 +18,10 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
-/** Crashes and pauses nodes and partitions the network, at random times; also crashes nodes at critical events. */
+/**
+ * Crashes and pauses nodes and partitions the network, at random times; also crashes nodes right after events such as a
+ * vote, an election or a truncation.
+ */
 public final class Nemesis implements Observer {
     /**
      * Mean intervals of faults in nanoseconds; 0 for never.
@@ -26,13 +29,13 @@ public final class Nemesis implements Observer {
      * @param crashNanos between crashes
      * @param partitionNanos between changes of the network
      * @param pauseNanos between pauses of a node
-     * @param trigger probability that a node crashes at a critical event
+     * @param trigger probability that a node crashes right after an event such as a vote, an election or a truncation
      * @param downNanos mean time that a node stays down
      * @param wipe whether one node loses its disk
      */
     public record Rates(
             long crashNanos, long partitionNanos, long pauseNanos, double trigger, long downNanos, boolean wipe) {
-        /** Draws each rate, in units of the election timeout. */
+        /** Draws random rates; the intervals are derived from the election timeout {@code timeout}. */
         public static Rates draw(RandomGenerator random, long timeout, int members) {
             return new Rates(
                     Draw.zeroOrOneOf(random, 5 * timeout, 20 * timeout),

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Restarts nodes at other addresses, one by one or all at once, and starts one of the first members with a list that
- * differs from the others'. A node is then reachable only by nodes that have its address.
+ * Restarts nodes at other addresses, one by one or all at once, and may start one initial member with a wrong list of
+ * members. A node is then reachable only by nodes that have its address.
  */
 public final class Relocations {
     private static final int FIRST_PORT = 8000;
@@ -82,7 +82,10 @@ public final class Relocations {
         });
     }
 
-    /** One node gets a wrong address, a member too many, or one too few. It restarts with the right list later. */
+    /**
+     * Gives one node a list of members with a wrong address, a member too many, or one too few. The list is corrected
+     * later, and the node restarts if it has not joined the cluster by then.
+     */
     private void startWithDifferentLists() {
         List<Endpoint> right = cluster.bootstrap().first().endpoints();
         NodeId reader = any(right).id();

@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * Injects faults at critical events, and at random times with a preference for leaders.
+ * Injects faults at {@link CriticalEvent}s, and at random times with a preference for leaders.
  *
  * <p>These faults alone always leave a majority of the nodes connected: before too many are isolated, those isolated
  * first reconnect. As a result, leaders of different terms take turns, each with entries that no other node has.
@@ -48,7 +48,7 @@ public final class StateTriggeredFaults implements Observer {
         /** No faults. */
         public static final Plan NONE = new Plan(Map.of(), 0, List.of(), 0, 0, 0);
 
-        /** Draws triggers and faults; durations are in units of the election timeout. */
+        /** Draws triggers and faults; durations are derived from the election timeout {@code timeout}. */
         public static Plan draw(SplittableRandom random, long timeout) {
             if (random.nextInt(4) == 0) {
                 return random.nextInt(6) == 0 ? NONE : failovers(timeout);
@@ -95,7 +95,7 @@ public final class StateTriggeredFaults implements Observer {
      */
     record Trigger(double chance, Set<Action> actions) {}
 
-    /** A fault at the node of the event. */
+    /** A fault to inject at a node: the one at which a {@link CriticalEvent} occurred, or a random one. */
     enum Action {
         /** Crashes the node. */
         CRASH,
@@ -156,7 +156,7 @@ public final class StateTriggeredFaults implements Observer {
         }
     }
 
-    /** Prefers leaders: draws one of them in half of all cases. */
+    /** Draws a node: in half of all cases a leader, if there is one; otherwise any node that has ever started. */
     private NodeId victim() {
         List<SimulatedNode> leading = leading();
         return leading.isEmpty() || random.nextBoolean()
@@ -198,7 +198,7 @@ public final class StateTriggeredFaults implements Observer {
         }
     }
 
-    /** May inject faults at the node of a critical event. */
+    /** May inject the faults that the plan lists for {@code event}, at the node where the event occurred. */
     public void onCriticalEvent(CriticalEvent event, NodeId id) {
         Trigger trigger = plan.triggers.get(event);
         if (stopped || trigger == null) {
@@ -264,7 +264,7 @@ public final class StateTriggeredFaults implements Observer {
         }
     }
 
-    /** Draws the largest minority that contains the node. */
+    /** Draws a random minority of the largest possible size that contains the node; at least the node itself. */
     private List<NodeId> minorityWith(NodeId id) {
         List<NodeId> ids = shuffled();
         Collections.swap(ids, 0, ids.indexOf(id));

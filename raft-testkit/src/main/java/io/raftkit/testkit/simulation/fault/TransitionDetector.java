@@ -17,7 +17,7 @@ public final class TransitionDetector implements Observer {
     private final Consumer<NodeId> listener;
     private boolean truncating;
 
-    /** Passes the id of each node in transition to {@code listener}. */
+    /** Passes a node's id to {@code listener} whenever it votes, wins an election or makes a similar transition. */
     public TransitionDetector(Consumer<NodeId> listener) {
         this.listener = listener;
     }

@@ -8,7 +8,9 @@ import io.raftkit.testkit.simulation.environment.VirtualTime;
 import io.raftkit.testkit.simulation.observation.FaultKind;
 import java.util.SplittableRandom;
 
-/** Restarts each node once, with the newest feature level. Until then, all have the same lower one. */
+/**
+ * Restarts each node once, with the newest feature level. Until their restart, all nodes support the same lower level.
+ */
 public final class Upgrades {
     private final SimulatedCluster cluster;
     private boolean stopped;

@@ -100,8 +100,8 @@ public final class Deployment {
     }
 
     /**
-     * The duration of {@code count} waits in nanoseconds. A wait is the longest time that can pass before a node starts
-     * an election, on the slowest clock.
+     * The duration of {@code count} election waits in nanoseconds. An election wait is three election timeouts on the
+     * slowest clock: the longest time that can pass before a node starts an election.
      */
     long waits(int count) {
         return (long) (timeout() * TIMEOUTS_PER_WAIT * count / (1 - settings.drift()));
@@ -129,7 +129,7 @@ public final class Deployment {
         return Objects.requireNonNull(groups.get(id));
     }
 
-    /** Adds a group with oracles of its own, in place of any other of that name. */
+    /** Adds a group with its own property checkers; it replaces any earlier group with this id. */
     SimulatedGroup newGroup(GroupId id) {
         SimulatedGroup group = new SimulatedGroup(id, this);
         groups.put(id, group);
@@ -159,7 +159,9 @@ public final class Deployment {
         time.schedule(delayNanos, VirtualTime.Owner.SIMULATION, task);
     }
 
-    /** Begins or ends a calm period. Faults that have begun end at their own time. */
+    /**
+     * Begins or ends a calm period, in which no new faults are injected. Faults that have begun end at their own time.
+     */
     void calm(boolean begins) {
         isCalm = begins;
         settings = begins ? plan.settings().withCalmHardware() : plan.settings();
@@ -168,7 +170,7 @@ public final class Deployment {
         note(begins ? "a calm period begins" : "the calm period ends");
     }
 
-    /** Whether no faults are injected at present. */
+    /** Whether the run is in a {@linkplain #calm calm period}, in which no new faults are injected. */
     boolean isCalm() {
         return isCalm;
     }
@@ -211,7 +213,7 @@ public final class Deployment {
         return true;
     }
 
-    /** Runs an action of the simulation, and throws the report if it violates a property. */
+    /** Runs an action of the simulation, and throws a {@link SimulationFailure} if it throws or violates a property. */
     void perform(Runnable action) {
         try {
             action.run();
@@ -234,7 +236,7 @@ public final class Deployment {
         }
     }
 
-    /** Creates the report of a violated property, with the last changes of {@code group}, or else of the hosts. */
+    /** Creates the report of a violated property, with the trace of {@code group}; if that is null, of the hosts. */
     SimulationFailure failure(
             @Nullable SimulatedGroup group, String property, @Nullable String finding, @Nullable Throwable cause) {
         String text = (group == null ? "" : "group " + group.id() + ": ") + finding;

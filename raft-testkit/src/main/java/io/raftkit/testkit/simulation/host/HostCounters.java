@@ -1,6 +1,6 @@
 package io.raftkit.testkit.simulation.host;
 
-/** Counters for the report of a run of hosts, beside those of a cluster. */
+/** Counters for the report of a run of hosts, in addition to the {@code Counters} that single clusters have too. */
 public final class HostCounters {
     public long removals;
     public long recreations;

@@ -9,7 +9,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Injects the faults of the plan at random times: those of whole hosts, and those of single groups. */
+/** Injects the faults of the {@link HostPlan} at random times: those of whole hosts, and those of single groups. */
 final class HostFaults {
     private final Deployment deployment;
     private final Operator operator;

@@ -20,7 +20,7 @@ import java.util.SplittableRandom;
  * @param faultNanos duration of the fault phase
  * @param faults mean time between two faults of each kind that occurs
  * @param hardware faults of disks, clocks and links
- * @param pace calm periods, and bursts of commands
+ * @param pace when periods without faults and bursts of commands occur
  * @param hasStatesOnDisk whether the built-in state machine keeps its state on disk
  */
 public record HostPlan(
@@ -49,7 +49,7 @@ public record HostPlan(
         LEASE,
         WIPE;
 
-        /** Whether it is the work of an operator, which goes on in calm periods. */
+        /** Whether this kind is an administrative operation that also occurs in periods without faults. */
         boolean isOperation() {
             return this == REPLACE || this == MOVE || this == DRAIN || this == LEASE;
         }
@@ -96,7 +96,7 @@ public record HostPlan(
                 random.nextInt(3) == 0);
     }
 
-    /** Allows commands of this length. */
+    /** Raises the nodes' byte limits, where necessary, so that commands of this length are accepted. */
     public HostPlan withCommandsOf(int bytes) {
         return with(settings.withCommandsOf(bytes));
     }

@@ -27,7 +27,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** One process of a host, from its start to its crash or stop. Tells each group's observers what concerns it. */
+/** One process of a host, from its start to its crash or stop. Reports each group's events to its observers. */
 final class HostProcess implements VirtualTime.Owner, HostListener, SimulatedNetwork.Tap {
     private static final int MAX_CHANGES_IN_CRASH = 40;
 
@@ -149,7 +149,10 @@ final class HostProcess implements VirtualTime.Owner, HostListener, SimulatedNet
         return log.hasFailed() || (raft != null && raft.failure().isPresent());
     }
 
-    /** A node or a call has met an injected fault. The host goes on, unless its log has failed or data is corrupt. */
+    /**
+     * Handles an injected disk fault that a node or a call to the host has met. Schedules the end of this process only
+     * if the shared log or the host has failed, or data is corrupt.
+     */
     void diskFailed() {
         if (!isFailing && (hasLogFailed() || host.faults().corruption() != MachineFaults.Corruption.NONE)) {
             isFailing = true;

@@ -20,10 +20,11 @@ import org.jspecify.annotations.Nullable;
  * One run of hosts, in four phases:
  *
  * <ol>
- *   <li>Clients write and read while faults occur, with calm periods in between.
+ *   <li>Clients write and read while faults occur, with periods without faults in between.
  *   <li>Faults and clients stop. Each group must elect a leader, and all operations must end.
- *   <li>Several times, the groups fall quiet, and a host or a node is lost. Its groups must elect other leaders.
- *   <li>Each group must serve a write and a read, within the bounds of the disk, and again after a power cut of all.
+ *   <li>Several times, the groups become idle, and a host or a node is lost. Its groups must elect leaders.
+ *   <li>Each group must serve a write and a read, and disk usage must be bounded. After all hosts have lost power, each
+ *       group must serve both again.
  * </ol>
  */
 public final class HostRun {
@@ -206,8 +207,8 @@ public final class HostRun {
     }
 
     /**
-     * Crashes a host and starts it at once. It is back before the others notice its absence, but it no longer leads any
-     * group.
+     * Crashes a host and starts it at once. It is back before the other hosts notice its absence, but it no longer
+     * leads any group.
      */
     private static void restart(SimulatedHost host) {
         host.crash();
@@ -234,7 +235,10 @@ public final class HostRun {
         });
     }
 
-    /** Each node takes the snapshots that are due, and the shared log frees the space behind them. */
+    /**
+     * Requires that each node takes the snapshots that are due, and that each host frees the space of compacted entries
+     * and removed replicas.
+     */
     private void requireBoundedDisks() {
 
         Function<SimulatedGroup, Optional<String>> overdue = group -> group.nodes().stream()

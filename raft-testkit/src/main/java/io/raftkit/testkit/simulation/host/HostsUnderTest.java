@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
  * The user's code in a run of hosts.
  *
  * @param application the state machine of all groups, and the requests to it
- * @param isOnDisk whether that is a {@link io.raftkit.spi.DurableStateMachine}, which needs a directory
+ * @param isOnDisk whether the state machine is a {@link io.raftkit.spi.DurableStateMachine}, which needs a directory
  * @param log the shared log; null for the simulated one
- * @param expectation of each group's history; null if it is not needed
+ * @param expectation the model against which each group's client history is checked; null for no check
  */
 public record HostsUnderTest(
         SystemUnderTest application,

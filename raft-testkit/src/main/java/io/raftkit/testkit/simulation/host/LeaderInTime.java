@@ -22,7 +22,10 @@ final class LeaderInTime {
     private static final int WAITS_TO_NOTICE = 2;
     private static final int WAITS_TO_ELECT = 10;
 
-    /** The most election waits for which a quiet group may overlook the loss of its leader. */
+    /**
+     * The most {@linkplain Deployment#waits election waits} for which an idle group without heartbeats of its own may
+     * overlook the loss of its leader.
+     */
     private static final int WAITS_TO_WAKE = 4;
 
     private final Deployment deployment;

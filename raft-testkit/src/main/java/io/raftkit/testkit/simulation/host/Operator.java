@@ -25,14 +25,14 @@ import org.jspecify.annotations.Nullable;
  * They repeat operations that a fault has interrupted, until the hosts are in the intended state.
  */
 final class Operator {
-    /** A move or a drain. It is asked for again after each failure. */
+    /** A move of one replica to another host, or of all replicas of a host (a drain). Retried after each failure. */
     private static final class Transfer {
         final SimulatedHost source;
         final List<SimulatedGroup> groups;
         final List<SimulatedHost> targets;
         final boolean isDrain;
 
-        /** The process that works on it. */
+        /** The source host's process that is running this transfer; null before the request and after its answer. */
         @Nullable
         RaftHost asked;
 
@@ -69,7 +69,7 @@ final class Operator {
         this.random = random;
     }
 
-    /** Creates the groups, and begins to look after them. */
+    /** Creates the groups, and starts the periodic task that creates, starts, moves and removes their replicas. */
     void start(BiConsumer<SimulatedHost, Runnable> riskyCalls) {
         calls = riskyCalls;
         for (int i = 1; i <= deployment.plan().groups(); i++) {
@@ -78,7 +78,10 @@ final class Operator {
         work();
     }
 
-    /** Creates a group on random hosts. The replicas of an earlier one are removed as soon as their hosts can. */
+    /**
+     * Creates a group on random hosts. The replicas of an earlier group with this id are removed as soon as their hosts
+     * are running.
+     */
     private void create(GroupId id) {
         List<SimulatedHost> members = new ArrayList<>(deployment.hosts());
         int size = Math.min(deployment.plan().mostMembers(), Draw.one(random, 1, 2, 3, 3, 3, 3, 3, 4, 5));
@@ -122,8 +125,8 @@ final class Operator {
     }
 
     /**
-     * Gives a host an empty disk, unless the members of one of its groups are changing. It joins its groups again;
-     * those that have lost their majority with it are deleted and created again.
+     * Gives a host an empty disk, unless the members of one of its groups are changing. The host joins its groups
+     * again; groups that lose their majority with this disk are deleted and created again.
      */
     void replaceDisk(SimulatedHost host) {
         List<SimulatedReplica> lost = host.replicas().all().stream()
@@ -151,7 +154,7 @@ final class Operator {
         deployment.hosts().forEach(this::removeUnwanted);
     }
 
-    /** Removes a replica, and lets a new one on the same host join. */
+    /** Marks a replica for removal, and requests a new one on the same host, which then joins the group. */
     void replace(SimulatedReplica replica) {
         replaced.add(replica);
         Endpoint[] others = deployment.hosts().stream()
@@ -165,7 +168,10 @@ final class Operator {
         transfers.add(new Transfer(replica.host(), List.of(replica.group()), List.of(target), false));
     }
 
-    /** Drains a host, if no other operation is in progress, and each of its groups has a host without a replica. */
+    /**
+     * Schedules the move of all replicas off a host, if no other operation is in progress, and each of its groups has a
+     * host without a replica.
+     */
     void drain(SimulatedHost host) {
         List<SimulatedGroup> groups =
                 host.replicas().all().stream().map(SimulatedReplica::group).toList();

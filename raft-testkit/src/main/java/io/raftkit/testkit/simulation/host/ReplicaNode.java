@@ -63,7 +63,7 @@ final class ReplicaNode implements NodeListener {
      */
     private long excusedIndex;
 
-    /** The most entries that were applied at once since the last snapshot, or while that was written. */
+    /** The most entries applied in one event since the last snapshot, or in total while that snapshot was written. */
     private long largestStep;
 
     private boolean failsNextCommand;
@@ -108,7 +108,7 @@ final class ReplicaNode implements NodeListener {
         return hasEnded;
     }
 
-    /** Creates the state machine of the node, which reports to the oracles of its group. */
+    /** Creates the state machine of the node, which reports to the observers of its group. */
     StateMachine stateMachine(Path directory) {
         Observer ofGroup = new Observer() {
             @Override
@@ -155,14 +155,14 @@ final class ReplicaNode implements NodeListener {
         return extension.outermost(new ObservedStateMachine(machine, view, ofGroup, extension::commonPart));
     }
 
-    /** Lets a state on disk go on with its commit while the power fails. */
+    /** Lets a durable state machine continue to commit its state to disk while the power fails. */
     void finishCommit() {
         if (onDisk != null) {
             onDisk.finishQuietly();
         }
     }
 
-    /** Releases the locks of a state on disk after the power has failed. */
+    /** Closes a durable state machine after the power has failed, to release its locks. */
     void releaseState() {
         try {
             if (onDisk != null) {
@@ -173,13 +173,16 @@ final class ReplicaNode implements NodeListener {
         }
     }
 
-    /** Describes a snapshot that has been due for a whole interval. By default, a state on disk takes none. */
+    /**
+     * Describes the problem if a snapshot is overdue by a whole snapshot interval; otherwise empty. Under the default
+     * snapshot policy, none is ever due for a durable state machine.
+     */
     Optional<String> overdueSnapshot() {
         RaftConfig config = deployment.settings().config();
         long interval = config.snapshotEntries();
         long slack = 0;
         if (deployment.settings().snapshotPolicy().isEmpty()) {
-            // A due snapshot waits for its turn, in proportion to the node's backlog when it decides to take one.
+            // A due snapshot may be delayed, so allow for the most entries that the node has applied at once.
             slack = largestStep;
             DiskContents.StoredSnapshot last =
                     replica().view().disk().snapshots().peekLast();
@@ -193,7 +196,7 @@ final class ReplicaNode implements NodeListener {
                 : Optional.empty();
     }
 
-    /** Whether the state machine throws an exception when it applies the next command. */
+    /** Sets whether the state machine throws an exception when it applies the next command. */
     void failNextCommand(boolean fails) {
         failsNextCommand = fails;
     }
@@ -292,7 +295,10 @@ final class ReplicaNode implements NodeListener {
                         "No Unexpected Error", host.id() + " ignores a message from " + from + ": " + what));
     }
 
-    /** Only the node whose state machine or disk has failed may stop. The application closes it a little later. */
+    /**
+     * Reports a violation unless an injected fault or the {@link Extension} explains why the node stopped. If the stop
+     * is explained, the node is closed an election timeout later.
+     */
     @Override
     public void failed(Throwable cause) {
         if (hasEnded || process.isEnding()) {

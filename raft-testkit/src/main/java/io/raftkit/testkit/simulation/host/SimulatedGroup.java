@@ -25,7 +25,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** One group from its creation to its deletion, with its own oracles. A later group of the same name is another one. */
+/**
+ * One group from its creation to its deletion, with its own property checkers. A later group with the same id is a
+ * separate instance.
+ */
 public final class SimulatedGroup {
     private final GroupId id;
     private final Deployment deployment;
@@ -90,7 +93,7 @@ public final class SimulatedGroup {
         return calls;
     }
 
-    /** Whether another group has taken its name. */
+    /** Whether this group was deleted, that is, replaced by a new group with the same id. */
     boolean isDeleted() {
         return deployment.group(id) != this;
     }
@@ -112,7 +115,7 @@ public final class SimulatedGroup {
                 .toList();
     }
 
-    /** The running node that leads the latest term, as far as it knows. */
+    /** Of the running nodes that consider themselves leader, the one with the highest term. */
     Optional<ReplicaNode> leader() {
         return nodes().stream()
                 .filter(node -> node.status().isLeader())
@@ -131,7 +134,10 @@ public final class SimulatedGroup {
         return replica != null && member.isOf(replica.incarnation());
     }
 
-    /** Whether the members are exactly the replicas, all vote and know that, and no change has begun. */
+    /**
+     * Whether the members are exactly the replicas, all are voters, and all use the last committed configuration, which
+     * is not joint.
+     */
     boolean isSettled() {
         Configuration committed = configuration().orElse(null);
         return committed != null
@@ -147,7 +153,10 @@ public final class SimulatedGroup {
         observers.sent(node, to, message);
     }
 
-    /** A message of a host has arrived. A violation that this reveals is reported with the trace of this group. */
+    /**
+     * Tells the {@link Oracles} that a host-level message from {@code host} has arrived. A violation that this reveals
+     * is reported with the trace of this group.
+     */
     void hostWasHeard(NodeId host) {
         try {
             oracles.hostWasHeard(host);

@@ -80,7 +80,9 @@ public final class SimulatedHost implements Machine {
         return files.directory("host");
     }
 
-    /** Describes what the host stores beyond its limits; empty if nothing. */
+    /**
+     * Describes a leftover directory of a removed replica, or log files that are too large; empty if neither exists.
+     */
     Optional<String> excess() {
         Path groups = directory().resolve("groups");
         try (Stream<Path> found = Files.exists(groups) ? Files.list(groups) : Stream.empty()) {
@@ -118,7 +120,7 @@ public final class SimulatedHost implements Machine {
                 .anyMatch(node -> node.status().isLeader());
     }
 
-    /** Whether its application can act: the host is up, not paused, and has not failed. */
+    /** Whether the application on this host can act: the host is up, not paused, and has not failed. */
     boolean isActive() {
         return process != null
                 && !process.isFailing()
@@ -130,12 +132,12 @@ public final class SimulatedHost implements Machine {
         return Objects.requireNonNull(process).raft();
     }
 
-    /** The number of tasks and timers that wait on its event loops. */
+    /** The number of tasks and timers that wait on the host's event loops. */
     int backlog() {
         return process == null ? 0 : process.backlog();
     }
 
-    /** Starts the host and its stored groups, if it is down and not dead. */
+    /** Starts the host and its stored groups, if it is down and {@link #die} does not keep it down. */
     @Override
     public void start() {
         if (process == null && !isDead) {
@@ -165,7 +167,7 @@ public final class SimulatedHost implements Machine {
         start();
     }
 
-    /** Starts the nodes that were closed for long enough. */
+    /** Starts the closed nodes whose {@link SimulatedReplica#closedUntil} has passed. */
     void startClosed() {
         for (SimulatedReplica replica : replicas.all()) {
             if (isActive()
@@ -176,7 +178,7 @@ public final class SimulatedHost implements Machine {
         }
     }
 
-    /** Runs a call to the host, which only an injected fault of the disk may fail. */
+    /** Runs a call to the host; returns false if an injected disk fault made it fail. Other failures are thrown. */
     boolean succeeds(Runnable call) {
         try {
             call.run();
@@ -342,7 +344,7 @@ public final class SimulatedHost implements Machine {
         faults.hang(deployment.time().now() + nanos);
     }
 
-    /** Ends a pause, and the faults of the disk. */
+    /** Ends a pause and the temporary disk faults. Crashes a process whose disk has already failed. */
     void heal() {
         pausedUntil = Long.MIN_VALUE;
         faults.resume();

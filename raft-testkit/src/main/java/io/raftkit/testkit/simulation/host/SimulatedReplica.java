@@ -16,7 +16,7 @@ final class SimulatedReplica {
     /**
      * What the application knows about a replica that it wants on a host.
      *
-     * @param members sets the first members, or the hosts to join; used at each start
+     * @param members sets the initial members, or the hosts to join; used at each start
      */
     record Origin(SimulatedGroup group, Consumer<GroupBuilder> members) {}
 
@@ -53,7 +53,7 @@ final class SimulatedReplica {
         return disk.incarnation();
     }
 
-    /** The log and disk as the last node has seen them. */
+    /** The replica's log and disk, as seen by the node that opened them last. */
     NodeView view() {
         return view;
     }
@@ -77,7 +77,7 @@ final class SimulatedReplica {
         node = null;
     }
 
-    /** Whether its log is not empty, and its last node has used this configuration. */
+    /** Whether the replica's log is not empty, and its node uses this configuration, or used it when it ended. */
     boolean knows(Configuration configuration) {
         return disk.log().last().index() > 0
                 && configuration.equals(node == null ? known : node.status().configuration());
@@ -92,7 +92,7 @@ final class SimulatedReplica {
         closedUntil = time;
     }
 
-    /** Whether it has ever had a node. Until then, the host may undo its creation. */
+    /** Whether a node has ever started on this replica. Until then, the host may undo the replica's creation. */
     boolean hasRun() {
         return hasRun;
     }
@@ -101,7 +101,7 @@ final class SimulatedReplica {
         hasRun = true;
     }
 
-    /** Whether the application has asked to move it, so that the host may remove it. */
+    /** Whether the application has asked to move this replica, so that the host may remove it. */
     boolean isMoving() {
         return isMoving;
     }

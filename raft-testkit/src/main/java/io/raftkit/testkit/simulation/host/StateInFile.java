@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Keeps the state of another state machine in a file, which each commit replaces. */
+/** Keeps the state of another state machine in a file, which is rewritten whenever the state is committed to disk. */
 public final class StateInFile implements DurableStateMachine {
     private static final int COMMANDS_PER_COMMIT = 20;
 
@@ -30,7 +30,7 @@ public final class StateInFile implements DurableStateMachine {
     private Bytes position = Bytes.EMPTY;
     private int uncommitted;
 
-    /** Continues from the last commit in {@code directory}. */
+    /** Restores {@code machine} from the state file in {@code directory}, if there is one. */
     public StateInFile(StateMachine machine, Path directory) {
         this.machine = machine;
         this.directory = directory;

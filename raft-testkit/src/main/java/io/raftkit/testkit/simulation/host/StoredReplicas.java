@@ -39,15 +39,15 @@ final class StoredReplicas {
     /** The replicas that were created at the application's request, with their groups. */
     private final Map<Incarnation, SimulatedGroup> requested = new HashMap<>();
 
-    /** The groups that a move may create here. */
+    /** The groups of which a move may create a replica on this host. */
     private final Set<GroupId> invited = new HashSet<>();
 
     private boolean areAllInvited;
 
-    /** The group that the application is removing. */
+    /** The group whose replica the application is removing from this host right now; otherwise null. */
     private @Nullable GroupId unwanted;
 
-    /** The groups whose creation or removal has begun and not succeeded. */
+    /** The groups for which the creation or removal of a replica has begun, but has not succeeded. */
     private final Set<GroupId> undecided = new TreeSet<>();
 
     StoredReplicas(SimulatedHost host, Deployment deployment) {
@@ -118,7 +118,7 @@ final class StoredReplicas {
         List.copyOf(replicas.keySet()).forEach(this::removed);
     }
 
-    /** Checks the groups that the host lists. */
+    /** Checks that {@link RaftHost#stored} lists exactly the expected replicas, apart from {@link #undecided} ones. */
     void checkListed(RaftHost running) {
         if (!agree(running.stored(), replicas.keySet(), undecided)) {
             throw new Violation(

@@ -15,7 +15,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Searches for a shorter run that fails in the same way: leaves out faults by delta debugging, then clients and time.
+ * Searches for a shorter run that fails in the same way: shortens the fault phase, uses fewer clients, and leaves out
+ * faults by delta debugging.
  *
  * <p>A shorter run counts only if it violates the same property. Leaving out a fault can change everything after it, so
  * the result is the shortest run found, not necessarily the shortest one that exists.
@@ -174,7 +175,10 @@ public final class Minimiser {
         }
     }
 
-    /** Starts with the last faults: they are the least likely cause, as they affect only the end of the run. */
+    /**
+     * Tries to leave out each group of {@code size} consecutive faults; returns whether any could be left out. Starts
+     * with the last faults: they are the least likely cause, as they affect only the end of the run.
+     */
     private boolean dropParts(int size) {
         boolean dropped = false;
         for (int end = best.faults().size(); end > 0 && hasBudget(); end -= size) {
@@ -196,7 +200,7 @@ public final class Minimiser {
         return runs < MAX_RUNS && events < MAX_EVENTS;
     }
 
-    /** Runs a reduction; keeps it as the best one if it fails in the same way. */
+    /** Replays the run under {@code reduction}; if it violates the same property, keeps it and returns true. */
     private boolean tryReduction(Reduction reduction) {
         if (!hasBudget()) {
             return false;

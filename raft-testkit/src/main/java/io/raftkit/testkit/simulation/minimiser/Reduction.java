@@ -15,7 +15,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a run that a replay keeps, as text for example {@code crash1,late3-17,clients=2,nanos=12300000}.
+ * The part of a run that a replay keeps. Its text form is, for example,
+ * {@code crash1,late3-17,clients=2,nanos=12300000}.
  *
  * @param faults faults to keep; null for all
  * @param clients number of clients to keep; 0 for all
