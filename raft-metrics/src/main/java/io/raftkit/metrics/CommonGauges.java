@@ -35,7 +35,7 @@ final class CommonGauges {
         this.totals = totals;
     }
 
-    /** The gauges of the node or host itself, except for its queues and certificate. */
+    /** Registers the gauges of the node or host itself, except for its queues and certificate. */
     List<Meter> own(NodeId self, BooleanSupplier isLive) {
         List<Meter> added = new ArrayList<>();
         added.addAll(byRole("role", count -> Math.min(count, 1)));
@@ -58,7 +58,7 @@ final class CommonGauges {
         return added;
     }
 
-    /** A gauge for each role, whose value follows from the number of groups in that role. */
+    /** Registers a gauge for each role. It shows {@code value} applied to the number of Raft groups in that role. */
     List<Meter> byRole(String name, IntUnaryOperator value) {
         return Stream.of(ServerRole.values())
                 .map(role -> gauge(
@@ -69,7 +69,7 @@ final class CommonGauges {
                 .toList();
     }
 
-    /** Like {@link #byRole}, with a gauge for each cause of a problem. */
+    /** Like {@link #byRole}, with a gauge for each health {@link Cause} except {@code NONE}. */
     List<Meter> byCause(String name, IntUnaryOperator value) {
         return Stream.of(Cause.values())
                 .filter(cause -> cause != Cause.NONE)

@@ -4,7 +4,7 @@ package io.raftkit.metrics;
 final class Descriptions {
     private Descriptions() {}
 
-    /** The text of a meter that combines the groups of a host. */
+    /** The help text of a meter that combines all Raft groups of a multi-group host. */
     static String onHost(String meter) {
         return switch (meter) {
             case "raftkit.role" -> "1 for the roles that any group of the host has, 0 for the others";

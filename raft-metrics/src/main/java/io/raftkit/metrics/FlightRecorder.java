@@ -93,7 +93,7 @@ final class FlightRecorder {
 
     private long term;
 
-    /** @param group empty for a standalone node */
+    /** @param group the id of the node's group on a multi-group host; empty for a standalone node */
     FlightRecorder(NodeId node, String group) {
         this.node = node.value();
         this.group = group;

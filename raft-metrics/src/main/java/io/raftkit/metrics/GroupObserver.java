@@ -16,7 +16,7 @@ final class GroupObserver implements NodeObserver {
     private final MeterObserver sums;
     private final FlightRecorder flightRecorder;
 
-    /** The meters of this group alone, while they are bound. */
+    /** Records the meters of {@link HostMetrics#group} while they are bound to a registry; otherwise {@code NONE}. */
     private volatile NodeObserver own = NONE;
 
     /** Guarded by this object. */

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The meters of a {@link HostMetrics} in one registry. */
 final class HostMeters implements HostListener {
-    /** All gauges of a scrape share one pass over the groups. */
+    /** How long the {@link Totals} are cached, so that all gauges of a scrape share one pass over the groups. */
     private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final List<String> QUEUES = List.of("commands", "queries", "messages", "uncommitted");
@@ -144,7 +144,8 @@ final class HostMeters implements HostListener {
     }
 
     /**
-     * Returns the cached totals. Not synchronized, because the raft loop takes this object's lock when members change.
+     * Returns the cached totals, recomputed if they are stale. Not synchronized, because a node's Raft thread takes
+     * this object's lock when members change.
      */
     private Totals totals() {
         Reading reading = latest;

@@ -9,8 +9,8 @@ import io.raftkit.model.GroupId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The metrics of a host: the meters of {@link RaftMetrics}, each combined over all groups. Their number depends on the
- * other hosts, not on the groups. {@code docs/reference/METRICS.md} explains how each is combined.
+ * The metrics of a host: the meters of {@link RaftMetrics}, each combined over all groups. The number of meters grows
+ * with the number of peer hosts, not of groups. {@code docs/reference/METRICS.md} explains how each is combined.
  *
  * <pre>{@code
  * HostMetrics metrics = new HostMetrics(host);

@@ -28,8 +28,8 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records a node's measurements: all meters except gauges. {@link RaftMetrics} creates one; you need this class only to
- * combine it with an observer of your own.
+ * Records a node's measurements: all meters except gauges and {@code raftkit.leader.changes}. {@link RaftMetrics}
+ * creates one; you need this class only to combine it with an observer of your own.
  *
  * <p>Meters exist before their first event: Prometheus sees no increase in a series that begins with 1.
  */
@@ -65,7 +65,7 @@ public final class MeterObserver implements NodeObserver {
     private final Tags tags;
     private final Consumer<Configuration> onConfiguration;
 
-    /** Null on a host, where {@link GroupObserver} writes the events. */
+    /** Null on a multi-group host, where {@link GroupObserver} writes the Flight Recorder events. */
     private final @Nullable FlightRecorder flightRecorder;
 
     private final Map<Stage, Map<NodeId, Timer>> stages = new EnumMap<>(Stage.class);
@@ -144,8 +144,8 @@ public final class MeterObserver implements NodeObserver {
     }
 
     /**
-     * The counter of failed requests, whatever the reason. It is registered at the start. The histograms for each
-     * reason are too many for that, and are registered at their first failure.
+     * The counter of failed requests, whatever the reason. The constructor registers it. The timers for each reason are
+     * too many for that, and are registered at their first failure.
      */
     private Counter failures(Request request) {
         return counter("raftkit.requests.failed", Tags.of("request", RaftMetrics.nameOf(request)));
@@ -187,7 +187,8 @@ public final class MeterObserver implements NodeObserver {
     }
 
     /**
-     * Registers a stage timer. Returns null for a non-member, because a removed server may still send late responses.
+     * Registers the timer of a commit {@link Stage} on a server. Returns null if the server is neither a member nor
+     * this node, because a removed server may still send late responses.
      */
     private @Nullable Timer register(Stage stage, NodeId server) {
         synchronized (stages) {
@@ -258,7 +259,7 @@ public final class MeterObserver implements NodeObserver {
         onConfiguration.accept(configuration);
     }
 
-    /** Adds the timers for new servers, and removes those for former ones. */
+    /** Adds the network and follower-disk timers for new peers, and removes those of servers not in {@code now}. */
     void serversAre(Set<NodeId> now) {
         synchronized (stages) {
             members = now;

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>Each meter has the tag {@code node}. While the metrics are bound, the JDK Flight Recorder also gets events of the
- * node: elections, slow syncs, snapshots, and code of the application that holds up clients.
+ * node: elections, slow syncs, snapshots, and application code that blocks for an election timeout.
  */
 public final class RaftMetrics implements MeterBinder, AutoCloseable {
     private final RaftNode node;

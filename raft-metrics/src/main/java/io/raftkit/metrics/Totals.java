@@ -16,9 +16,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The values of a node, or of all groups of a host combined. Reading them sends no message and wakes no group. */
+/**
+ * The gauge values of a node, or of all groups of a host combined. Reading them sends no message and wakes no idle
+ * group.
+ */
 final class Totals {
-    /** What the groups know about another host. */
+    /** The connection state and replication lag of one peer, combined over all groups. */
     static final class Peer {
         boolean isConnected;
         long missingEntries;
@@ -58,7 +61,7 @@ final class Totals {
         return totals;
     }
 
-    /** Adds groups that have no running node here. */
+    /** Counts groups that have no running node on this host, with {@code cause} as their health problem. */
     void addAbsent(int count, Cause cause) {
         groups += count;
         causes.merge(cause, count, Integer::sum);

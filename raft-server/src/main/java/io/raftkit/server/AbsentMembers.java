@@ -34,7 +34,10 @@ final class AbsentMembers {
      */
     private static final int SILENCE_MILLIS = 300;
 
-    /** The time limit of a check. Shorter than the default timeout of a Kubernetes probe. */
+    /**
+     * How long {@link #areNotStarted} waits for its connection attempts. Shorter than the default timeout of a
+     * Kubernetes probe.
+     */
     private static final int ANSWER_MILLIS = 500;
 
     private final Endpoint self;
@@ -51,7 +54,8 @@ final class AbsentMembers {
     }
 
     /**
-     * Whether members are missing, and none of them seems to run. If the check times out, returns the previous result.
+     * Whether some members are not connected, and none of those seems to run. If the check times out, returns the
+     * previous result.
      *
      * @param others the other members
      * @param missing those of them that are not connected

@@ -57,7 +57,7 @@ public final class Backups {
      * then, the file has a temporary name.
      *
      * @param cluster the administration of a node in this process, or of a client with the rights of an administrator
-     * @return the cluster, the last entry and the time of the backup
+     * @return the saved snapshot's description, with the cluster id, the last entry and the time of the backup
      * @throws RaftException if no server makes a backup, see {@link Administration#backup}
      * @throws IOException if the file exists or cannot be written, or the server fails meanwhile
      */
@@ -75,7 +75,7 @@ public final class Backups {
      * Makes a backup of a state machine that you have filled with existing data. {@linkplain #restore Restore} it, and
      * start the servers with empty state machines. Needs space for two copies of the state beside {@code file}.
      *
-     * @param filled on the heap or on disk, and not in use by a node. It is not closed
+     * @param filled the state machine, on the heap or on disk, and not in use by a node. It is not closed
      * @throws IOException if the file exists or cannot be written
      */
     public static Snapshot create(StateMachine filled, Path file, Progress progress) throws IOException {

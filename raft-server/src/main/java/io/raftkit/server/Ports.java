@@ -58,7 +58,10 @@ final class Ports implements AutoCloseable {
     private boolean isMounted;
     private boolean isOpen;
 
-    /** Null while the server is not running, or has no port for requests. */
+    /**
+     * The HTTP routes; null while the server is not running, or has neither an HTTP port nor a {@link #mounted}
+     * handler.
+     */
     private volatile @Nullable RequestHandler routes;
 
     Ports(ServerSpec spec, Security security, Served served) {

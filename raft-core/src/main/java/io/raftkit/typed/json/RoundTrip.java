@@ -27,7 +27,9 @@ final class RoundTrip {
         this.classes = classes;
     }
 
-    /** Whether the command needs a check. A record of simple values does not, even if other command types do. */
+    /**
+     * Whether the command needs a round-trip check. A record of simple values does not, even if other command types do.
+     */
     boolean mayLose(Object command) {
         return !classes.isEmpty() && !isPlain.computeIfAbsent(command.getClass(), PlainTypes::isReadPlainly);
     }
@@ -47,7 +49,7 @@ final class RoundTrip {
         }
     }
 
-    /** The check at the sender, which has the original. Each call of {@code reader} returns a new copy. */
+    /** Checks a command at the sender, which has the original. Each call of {@code reader} decodes a new copy. */
     void checkSent(Object command, Bytes sent, Supplier<Object> reader) {
         refuse(() -> {
             Object copy = reader.get();
@@ -143,7 +145,10 @@ final class RoundTrip {
         }
     }
 
-    /** Returns a form that compares equal in any element order, because a getter may return a set in hash order. */
+    /**
+     * Converts a tree to a value that compares equal in any element order, because a getter may return a set in hash
+     * order.
+     */
     private static Object unordered(Tree tree) {
         return List.of(
                 tree.name(),

@@ -22,9 +22,9 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * A type that is written as a string, as a value and as the key of a map: bytes in Base64, times in ISO 8601.
+ * A type that is written as a JSON string, both as a value and as a map key: bytes in Base64, times in ISO 8601.
  *
- * @param example a written value, with which to try whether a mapper has a format of its own
+ * @param example a sample value as text, used to test whether a Jackson mapper already has a format for the type
  */
 public record Scalar<T>(Class<T> type, Function<T, String> writer, Function<String, T> parser, String example) {
     static final Scalar<ZonedDateTime> ZONED =
@@ -50,7 +50,7 @@ public record Scalar<T>(Class<T> type, Function<T, String> writer, Function<Stri
             of(MonthDay.class, MonthDay::parse, "--02-03"),
             of(ZoneId.class, ZoneId::of, "Europe/Paris"),
             of(ZoneOffset.class, ZoneOffset::of, "+01:00"),
-            // The parse methods of these two do not read all that toString() writes.
+            // The parse methods of Year and YearMonth do not read all that toString() writes.
             of(Year.class, text -> Year.of(Integer.parseInt(text)), "2001"),
             of(YearMonth.class, Scalar::yearMonth, "2001-02"));
 
@@ -70,7 +70,7 @@ public record Scalar<T>(Class<T> type, Function<T, String> writer, Function<Stri
         return writer.apply(type.cast(value));
     }
 
-    /** Throws {@link IllegalArgumentException}, which Jackson reports with the field, if the text is no such value. */
+    /** Throws {@link IllegalArgumentException}, which Jackson reports with the field, if the text is invalid. */
     T read(String text) {
         try {
             return parser.apply(text);

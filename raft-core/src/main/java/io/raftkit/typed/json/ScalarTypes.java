@@ -41,7 +41,7 @@ final class ScalarTypes {
     private static final Map<String, Integer> EXACT_BITS =
             Map.of("float", 24, "double", 53, "BigDecimal", Integer.MAX_VALUE);
 
-    /** Jackson's own limit. Parsing takes quadratic time. */
+    /** Jackson's default limit for the length of a number. Parsing a number takes quadratic time. */
     private static final int MAX_NUMBER_CHARS = 1000;
 
     private ScalarTypes() {}
@@ -82,7 +82,7 @@ final class ScalarTypes {
         return to.equals(from) || (to.equals("String") && (from.equals("char") || narrow.kind() == Kind.ENUM));
     }
 
-    /** Whether a value is in the range of a type. Fractions are not looked at. */
+    /** Whether a value is in the range of an integer type or {@code char}; true for other types. Allows fractions. */
     static boolean isInRange(Node type, Tree value) {
         Integer bits = BITS.get(values(type));
         if (bits == null) {

@@ -29,10 +29,10 @@ final class SchemaAnalysis {
     /** The prefix of a union's {@code detail} if the subtype tag is a JSON field. The field's name follows. */
     static final String TAG_FIELD = "field ";
 
-    /** The detail of a record that can also be created from a single value. */
+    /** The {@code detail} value of a record's schema node if a string or a number can also be read as that record. */
     static final String CONVERTS = "converts";
 
-    /** The detail of a field that is not written while it is unset. */
+    /** The {@code detail} value of a field's {@link Part} if the field is omitted from the JSON while it is unset. */
     static final String SPARSE = "sparse";
 
     private final Schema.Builder types = new Schema.Builder();
@@ -48,7 +48,7 @@ final class SchemaAnalysis {
         this.written = written;
     }
 
-    /** {@code written} returns the names that the mapper without additions writes for a class. */
+    /** {@code written} returns the JSON field names that the mapper writes for a class without {@link Additions}. */
     static Schema of(Type type, Mapper mapper, Function<Class<?>, Set<String>> written) {
         SchemaAnalysis analysis = new SchemaAnalysis(mapper, written);
         analysis.declared(mapper.shape(type));

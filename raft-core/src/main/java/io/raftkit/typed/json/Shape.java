@@ -7,7 +7,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** How a mapper treats a declared type, after its modules and annotations. Input for the analyses. */
+/**
+ * How a Jackson mapper treats a Java type, given its modules and the type's annotations. Input for {@link TypeAnalysis}
+ * and {@link SchemaAnalysis}.
+ */
 interface Shape {
     /** How values are read. */
     enum Kind {
@@ -24,25 +27,25 @@ interface Shape {
     }
 
     /**
-     * A field that is read.
+     * A field that Jackson deserializes.
      *
      * @param type null if the field's annotations say how it is read
-     * @param isSparse whether it is left out while it is unset
+     * @param isSparse whether the field is omitted from the JSON while it is unset
      */
     record Property(@Nullable Shape type, List<String> aliases, boolean isRequired, boolean isSparse) {}
 
-    /** The type without its arguments. */
+    /** The class, without type arguments. */
     Class<?> raw();
 
-    /** The type with its arguments. */
+    /** The name of the type, including its type arguments. */
     String name();
 
     Kind kind() throws JsonFailure;
 
-    /** Whether values are written with the name of their class. */
+    /** Whether values are written with a tag (Jackson's type id) that identifies their subtype. */
     boolean isTagged() throws JsonFailure;
 
-    /** The name with which values of a subtype are written, if they are. */
+    /** The tag (Jackson's type id) with which values of a subtype are written; null if they have none. */
     @Nullable
     String tag(Class<?> subtype) throws JsonFailure;
 
@@ -52,23 +55,23 @@ interface Shape {
     /** A subtype, with the type arguments that follow from those of this type. */
     Shape subtype(Class<?> subtype);
 
-    /** The elements of a {@link Kind#CONTAINER}, or the values of a map. */
+    /** The type of the elements of a {@link Kind#CONTAINER}, or of the values of a map. */
     Shape content();
 
-    /** The class of a map's keys if they are written by {@code toString()}, for lack of a serializer. */
+    /** The class of a map's keys if they are written by {@code toString()} for lack of a serializer, else null. */
     @Nullable
     Class<?> keysByToString() throws JsonFailure;
 
     /** The fields that are read, by JSON name. Excludes ignored fields and those with custom deserialization. */
     Map<String, Shape> fields() throws JsonFailure;
 
-    /** The names that are written, including those of getters without a field. */
+    /** The JSON field names that are written, including those of getters without a field. */
     Set<String> writtenNames();
 
-    /** The fields that are read, by their names in JSON. */
+    /** The fields that are read, by JSON name. Unlike {@link #fields}, includes those with custom deserialization. */
     Map<String, Property> properties() throws JsonFailure;
 
-    /** The names that are skipped when a value is read. */
+    /** The JSON field names that are skipped when a value is read. */
     Set<String> ignoredNames();
 
     /** The names that {@code JsonIgnoreProperties} excludes from both writing and reading. */
@@ -80,7 +83,7 @@ interface Shape {
     /** Whether a type with fields can also be created from a string or a number. */
     boolean readsScalars() throws JsonFailure;
 
-    /** The keys of a map; null if they have a format of their own. */
+    /** The type of a map's keys; null if the keys have a custom format. */
     @Nullable
     Shape key() throws JsonFailure;
 
@@ -88,10 +91,10 @@ interface Shape {
     @Nullable
     String tagging() throws JsonFailure;
 
-    /** The subtypes with explicit names, of which each may have several. */
+    /** The subtypes that have explicit tag names, by name. One subtype may have several names. */
     Map<String, Class<?>> namedSubtypes();
 
-    /** Whether a serializer or deserializer is one of Jackson or of this package. */
+    /** Whether a serializer or deserializer belongs to Jackson or to this package, and not to the application. */
     static boolean isStandard(Object handler) {
         return Stream.of("com.fasterxml.jackson.", "tools.jackson.", Shape.class.getPackageName() + ".")
                 .anyMatch(handler.getClass().getName()::startsWith);

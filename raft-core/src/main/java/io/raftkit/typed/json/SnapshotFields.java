@@ -13,12 +13,15 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.LoggerFactory;
 
-/** Decides which unknown fields to ignore in a hand-written snapshot, for which the cluster records no schema. */
+/**
+ * Decides which unknown fields to ignore in a snapshot that the application writes itself, for which the cluster
+ * records no schema.
+ */
 final class SnapshotFields {
     /**
-     * A field that its record does not have.
+     * A JSON field in a snapshot that the record type {@code owner} does not declare.
      *
-     * @param isEmpty whether its value is 0, false, or an empty text, array or object
+     * @param isEmpty whether its value is null, 0, false, or an empty text, array or object
      */
     record Unknown(Node owner, String name, boolean isEmpty) {
         String place() {
@@ -60,8 +63,9 @@ final class SnapshotFields {
     private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
     /**
-     * Reads a snapshot that the mapper refuses. Accepts fields that were removed since the snapshot's version, and
-     * empty ones, which a later version has added.
+     * Reads a snapshot that the mapper refuses. Accepts unknown fields that do not look renamed, if the snapshot is
+     * from an earlier application version (they were removed since) or they are empty (a later version may have added
+     * them).
      *
      * @throws IllegalArgumentException if the snapshot has any other unknown field
      */

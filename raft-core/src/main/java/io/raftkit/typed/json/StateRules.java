@@ -5,7 +5,10 @@ import io.raftkit.shapes.Schema;
 import java.util.List;
 import java.util.Map;
 
-/** Exposes the JSON schema evolution rules of commands for use by declared states. Does not need Jackson. */
+/**
+ * Exposes the JSON schema evolution rules of commands to declared states, which are immutable values whose snapshots
+ * RaftKit writes. Does not need Jackson.
+ */
 public final class StateRules {
     public static final String KEY = SchemaAnalysis.KEY;
     public static final String CONTENT = SchemaAnalysis.CONTENT;

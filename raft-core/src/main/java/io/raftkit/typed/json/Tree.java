@@ -30,7 +30,9 @@ record Tree(String name, Token token, String text, List<Tree> children) {
         private final Deque<Tree> open = new ArrayDeque<>();
         private String name = "";
 
-        /** Takes a token by the name of its {@code JsonToken}. Returns the value once it is whole. */
+        /**
+         * Takes a token by the name of its {@code JsonToken}. Returns the root value once it is complete, else null.
+         */
         @Nullable
         Tree add(String token, @Nullable String text) {
             return switch (token) {

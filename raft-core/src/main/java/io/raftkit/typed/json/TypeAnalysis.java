@@ -19,8 +19,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Visits all types that a value can contain. Finds what a mapper lacks for them, and refuses what cannot be added. It
- * must accept every type that the mapper reads without additions, even imprecisely: a log may have such commands.
+ * Visits all types that a value can contain. Finds the {@link Additions} that a mapper needs to read them back, and
+ * refuses types for which none would help. It must accept every type that the unmodified mapper reads, even
+ * imprecisely: a log may have such commands.
  */
 final class TypeAnalysis {
     /** Thrown if Jackson cannot create a type. This is harmless as long as no value uses the type. */
@@ -216,7 +217,7 @@ final class TypeAnalysis {
             try {
                 UnmappedFields.of(shape).ifPresent(unmapped::add);
             } catch (RuntimeException | LinkageError e) {
-                // Jackson cannot write the class, which does no harm while it is only read.
+                // Jackson cannot write the class, which does no harm while the class is only read.
             }
         }
         shape.fields().forEach((name, field) -> visitPart(() -> visit(field, raw.getSimpleName() + "." + name)));

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /**
  * A class with fields that Jackson does not both write and read, judged by their names. That alone is no error: such a
- * field may be a cache, or be set by a constructor. {@link RoundTrip} decides for each command.
+ * field may be a cache, or be set by a constructor. {@link RoundTrip} checks for each command whether a value is lost.
  *
  * @param unread the names that Jackson writes but does not read, such as {@code blocked} for {@code isBlocked()}
  * @param stored the names in {@code unread} that match an unmapped field, and so are not computed values

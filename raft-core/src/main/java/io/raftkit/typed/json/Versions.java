@@ -23,7 +23,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link Since} annotations that concern the values of one class. Without an annotation, the version is 0.
+ * The {@link Since} annotations that concern the values of one class. Each names an application version; without an
+ * annotation, the version is 0.
  *
  * @param type the highest version of the class and its supertypes
  * @param constants the versions of enum constants, by name
@@ -59,10 +60,11 @@ record Versions(int type, Map<String, Integer> constants) {
     }
 
     /**
-     * The version of the field that Jackson reads or writes through a member.
+     * The {@link Since} version of the field that Jackson reads or writes through {@code member}; 0 if it has none.
      *
      * @param parameter the index of the parameter, if the member is a constructor or a factory
-     * @param merged the annotation that Jackson has found, which in some versions misses those of record components
+     * @param merged the annotation that Jackson has found, if any. Some Jackson releases miss those of record
+     *     components
      */
     static int ofField(@Nullable Member member, int parameter, @Nullable Since merged) {
         if (merged != null || member == null || !member.getDeclaringClass().isRecord()) {
@@ -91,7 +93,7 @@ record Versions(int type, Map<String, Integer> constants) {
                 .sum();
     }
 
-    /** A name in JSON, without the differences that naming strategies make. */
+    /** The element's JSON name, normalized so that it is the same under every Jackson naming strategy. */
     private static String plainName(AnnotatedElement element, String implicit) {
         JsonProperty explicit = element.getAnnotation(JsonProperty.class);
         String name = explicit == null || explicit.value().isEmpty() ? implicit : explicit.value();
@@ -112,7 +114,7 @@ record Versions(int type, Map<String, Integer> constants) {
         return type == 0 && constants.isEmpty();
     }
 
-    /** Tells the current {@link DecodingContext} that a value has been read. */
+    /** Tells the current {@link DecodingContext}, if any, which application version a decoded value needs. */
     <T extends @Nullable Object> T note(T value) {
         DecodingContext current = DecodingContext.current();
         if (current != null) {

@@ -27,7 +27,7 @@ record Annotations(List<Annotation> all) {
                 .toList());
     }
 
-    /** The simple names of Jackson's annotations that would change the format. */
+    /** The simple names of the Jackson annotations here that are not in {@link #SUPPORTED}. */
     Stream<String> unsupported() {
         return ofJackson().map(each -> each.annotationType().getSimpleName()).filter(name -> !SUPPORTED.contains(name));
     }

@@ -15,8 +15,8 @@ final class ChangeCheck {
     private final JsonOutput discarded = new JsonOutput(OutputStream.nullOutputStream(), 64);
 
     /**
-     * Checks the parts of {@code value} that differ from {@code previous}. {@link RecordAdapter} explains
-     * {@code initial}.
+     * Checks that the parts of {@code value} that differ from {@code previous} can be written for {@code readerSchema}.
+     * {@code initial} is the value at the same position in the initial state; see {@link RecordAdapter}.
      */
     @SuppressWarnings("ReferenceEquality") // equals would visit the whole state
     void check(

@@ -3,7 +3,7 @@ package io.raftkit.typed.state;
 import java.io.IOException;
 import java.util.List;
 
-/** An enum, by the names of its constants. Both lists are in the order of their ordinals. */
+/** Encodes an enum by the names of its constants. {@code constants} and {@code labels} are indexed by ordinal. */
 record EnumAdapter(Class<?> type, List<?> constants, List<Label> labels) implements TextAdapter {
     @Override
     @SuppressWarnings("EnumOrdinal") // the ordinal is only a list index, and is never stored

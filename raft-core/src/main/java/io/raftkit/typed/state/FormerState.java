@@ -14,13 +14,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Migrates a state by means of the field with {@link WholeStateBefore}. The old state is treated as a record with only
- * that field, so all other fields follow the rules for added fields.
+ * Migrates an old state that was not a record into the record field that has {@link WholeStateBefore}. The old state is
+ * treated as a record with only that field, so all other fields follow the rules for added fields.
  */
 record FormerState(RecordAdapter owner, int index, int version) {
     /**
-     * Precedes the record in a snapshot. A map can have the same JSON as a record, and a snapshot that was written
-     * outside a node has neither a version nor a schema that tells them apart.
+     * Precedes the JSON in a snapshot if the state is the new record, not the old type. A map can have the same JSON as
+     * a record, and a snapshot that was written outside a node has neither a version nor a schema that tells them
+     * apart.
      */
     static final char RECORD_MARK = ' ';
 
@@ -66,7 +67,7 @@ record FormerState(RecordAdapter owner, int index, int version) {
         return new Schema(nodes);
     }
 
-    /** Adapts a reader of the old state, so that it appears to know the record with only the annotated field. */
+    /** Presents the {@link ReaderSchema} of the old state as that of a record with only the annotated field. */
     ReaderSchema wrap(ReaderSchema bare) {
         return new ReaderSchema() {
             @Override
@@ -81,7 +82,10 @@ record FormerState(RecordAdapter owner, int index, int version) {
         };
     }
 
-    /** Writes the old format, which is only the annotated field. Fails if any other field is in use. */
+    /**
+     * Writes the old format, which is only the annotated field. Fails if that field is null, or if another field's
+     * value would be lost.
+     */
     void write(Object state, Object initial, JsonOutput out, ReaderSchema wrapped) throws IOException {
         owner.forKnownFields(state, initial, wrapped, (i, name) -> {
             Object value = owner.get(state, i);

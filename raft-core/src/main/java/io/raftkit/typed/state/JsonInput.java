@@ -36,7 +36,7 @@ final class JsonInput {
         return nesting;
     }
 
-    /** The first character of the next token. */
+    /** Skips white space, and returns the next character without consuming it; {@link #END} at the end. */
     int peek() throws IOException {
         while (Character.isWhitespace(current())) {
             position++;
@@ -44,7 +44,7 @@ final class JsonInput {
         return current();
     }
 
-    /** Unlike {@link #peek}, does not skip white space. */
+    /** Whether the next character is the given one. Unlike {@link #peek}, does not skip white space. */
     boolean isAt(char character) throws IOException {
         return current() == character;
     }
@@ -135,7 +135,7 @@ final class JsonInput {
         return (char) code;
     }
 
-    /** Skips a value, and returns whether it is anything other than null, 0, false or empty. */
+    /** Skips a value, and returns whether it is anything other than null, 0, false, or an empty array or object. */
     boolean skip() throws IOException {
         boolean isSet = false;
         int depth = 0;

@@ -6,7 +6,7 @@ import java.util.List;
  * The names of a field, a subtype or an enum constant in JSON.
  *
  * @param aliases its earlier names
- * @param since the version that has introduced it, or 0
+ * @param since the application version that introduced it, or 0
  * @param description for errors, such as "the field Account.note"
  */
 record Label(String name, List<String> aliases, int since, String description) {

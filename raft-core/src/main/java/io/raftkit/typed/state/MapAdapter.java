@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A map: an object if its keys can be names, and otherwise an array of pairs, {@code [[key,value],..]}. */
+/**
+ * Encodes a map as a JSON object if its keys are non-null simple values or enums, and otherwise as an array of pairs,
+ * {@code [[key,value],..]}.
+ */
 record MapAdapter(MapKind kind, TypeAdapter key, TypeAdapter content) implements TypeAdapter {
     @Override
     public void write(Object map, JsonOutput out, ReaderSchema readerSchema) throws IOException {

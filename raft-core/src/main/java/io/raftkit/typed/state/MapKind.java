@@ -6,13 +6,13 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operations on one map implementation. {@code PersistentMap} implements this in raft-snapshot, on which this
- * module cannot depend.
+ * The operations on one map implementation. The one for {@code PersistentMap} is in raft-snapshot, on which this module
+ * cannot depend.
  */
 public interface MapKind {
-    /** Collects frozen keys and values. */
+    /** Builds a map from keys and values that are frozen (deeply immutable). */
     interface Builder {
-        /** Returns whether the key is new. */
+        /** Adds an entry, and returns whether its key is new. */
         boolean put(@Nullable Object key, @Nullable Object value);
 
         Object build();
@@ -34,6 +34,6 @@ public interface MapKind {
 
     boolean hasNullKey(Object map);
 
-    /** Returns an immutable map, applying the functions to each key and value that is not already frozen. */
+    /** Returns an immutable map, applying the functions to each key and value unless it is known to be immutable. */
     Object freeze(Object map, UnaryOperator<@Nullable Object> keys, UnaryOperator<@Nullable Object> values);
 }

@@ -3,11 +3,16 @@ package io.raftkit.typed.state;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Thrown if a snapshot does not match the declared type, or if the active version could not read a state. */
+/**
+ * Thrown if a snapshot does not match the declared type, or if the active application version could not read a state.
+ */
 final class Mismatch extends IOException {
     private static final long serialVersionUID = 1;
 
-    /** The field, type or value that the state uses before its version is active; null for other mismatches. */
+    /**
+     * The field, type or value that the state uses although the active application version cannot read it; null for
+     * other mismatches.
+     */
     private final @Nullable String addition;
 
     private final boolean hasPlace;

@@ -1,7 +1,7 @@
 package io.raftkit.typed.state;
 
 /**
- * The application version that a snapshot was written for.
+ * The application version that a snapshot was written for, which decides how missing and unknown fields are read.
  *
  * @param version the active version at the snapshot's last entry; 0 if the state's schema is recorded, which means that
  *     {@code JsonCodec} did not write the snapshot
@@ -9,7 +9,7 @@ package io.raftkit.typed.state;
  *     removed
  */
 record Origin(int version, boolean isEarlier) {
-    /** Outside a node, as in a unit test. */
+    /** For a snapshot that is read outside a node, as in a unit test. */
     static final Origin UNKNOWN = new Origin(0, true);
 
     /** Whether a missing field was null, 0 or false: {@code JsonCodec} leaves those out if they have {@code @Since}. */

@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The maps of {@code java.util}. */
+/** The {@link MapKind} for values that are declared as {@code java.util.Map}. */
 record PlainMaps(TypeAdapter key) implements MapKind {
     @Override
     public MapKind.Builder builder() {

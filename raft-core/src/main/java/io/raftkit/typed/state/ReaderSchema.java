@@ -4,19 +4,21 @@ import org.jspecify.annotations.Nullable;
 
 /** The schema that the readers of a snapshot, which may run an older version, have for one position in the state. */
 interface ReaderSchema {
-    /** Readers with this node's own types. */
+    /** The schema of readers that have the same types as this node. */
     ReaderSchema SELF = Label::name;
 
-    /** The readers' name for a field, a subtype or a constant; null if the readers do not know it. */
+    /** The JSON name by which the snapshot's readers know a field, subtype or constant; null if they do not know it. */
     @Nullable
     String nameOf(Label label);
 
-    /** The readers' schema for a field or subtype, by the name that {@link #nameOf} returned. */
+    /**
+     * The schema that the snapshot's readers have for a field or subtype, by the name that {@link #nameOf} returned.
+     */
     default ReaderSchema member(String name) {
         return this;
     }
 
-    /** The readers' schema for the elements of a collection, or the values of a map. */
+    /** The schema that the snapshot's readers have for the elements of a collection, or the values of a map. */
     default ReaderSchema content() {
         return this;
     }
@@ -25,7 +27,7 @@ interface ReaderSchema {
         return this;
     }
 
-    /** Converts a scalar's text to the readers' type, which may be narrower; null if the value does not fit. */
+    /** Converts a scalar's text to the possibly narrower type of the snapshot's readers; null if it does not fit. */
     default @Nullable String narrow(SimpleAdapter adapter, String text) {
         return text;
     }
@@ -47,7 +49,7 @@ interface ReaderSchema {
     }
 
     /**
-     * Infers the readers' schema from annotations, for when no schema is recorded.
+     * Infers from annotations the schema of readers that run {@code version}, if the cluster has recorded no schema.
      *
      * @param isEarlier whether the readers' version is below this node's. A renamed field is then written under its
      *     first alias, which older readers know

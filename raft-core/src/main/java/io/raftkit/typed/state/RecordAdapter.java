@@ -27,7 +27,7 @@ final class RecordAdapter implements TypeAdapter {
     private final Set<String> removed;
     private final List<TypeAdapter> parts;
 
-    /** The fields for which the constructor replaces null by a default. Complete when the type is analysed. */
+    /** The fields for which the constructor replaces null by a default. Set by {@link ConstructorCheck}. */
     private final BitSet defaulted = new BitSet();
 
     private @Nullable Boolean isAlwaysFrozen; // cached without a lock: racing threads compute the same value
@@ -54,7 +54,10 @@ final class RecordAdapter implements TypeAdapter {
         return labels;
     }
 
-    /** Tests whether the constructor replaces null in a field by a default. {@code example} holds valid arguments. */
+    /**
+     * Records in {@link #defaulted} whether the constructor replaces null in a field by a default, unless the field has
+     * a simple type. {@code example} holds valid arguments.
+     */
     void findDefault(int field, @Nullable Object[] example) {
         @Nullable Object[] values = example.clone();
         values[field] = null;
@@ -156,7 +159,7 @@ final class RecordAdapter implements TypeAdapter {
         void visit(int index, String name) throws IOException;
     }
 
-    /** Visits the fields that the readers know, and fails if any other field is in use. */
+    /** Visits the fields that {@code readerSchema} knows, and fails if omitting the others would lose a value. */
     void forKnownFields(Object record, @Nullable Object initial, ReaderSchema readerSchema, FieldVisitor visitor)
             throws IOException {
         boolean isComplete = true;

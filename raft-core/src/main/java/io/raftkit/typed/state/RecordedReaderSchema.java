@@ -5,7 +5,10 @@ import io.raftkit.typed.json.StateRules;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** The schema that the cluster has recorded. It is compatible with this node's, or the node would not have started. */
+/**
+ * The state schema that the cluster has recorded, at the position {@code type}. It is compatible with this node's
+ * schema, or the node would not have started.
+ */
 record RecordedReaderSchema(Schema schema, Schema.Node type) implements ReaderSchema {
     @Override
     public @Nullable String nameOf(Label label) {

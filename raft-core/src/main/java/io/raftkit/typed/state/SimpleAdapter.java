@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Numbers, texts, times and the like.
+ * Encodes a simple value, such as a number, a string or a time.
  *
  * @param isQuoted whether JSON has it as a string
  * @param example an encoded sample value; for a primitive, its default value

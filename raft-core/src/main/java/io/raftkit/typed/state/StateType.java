@@ -16,7 +16,10 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The type of a declared state, with its initial and current value. Thread-safe, except for the current value. */
+/**
+ * The type of a declared state (one immutable value, whose snapshots RaftKit writes), with its initial and current
+ * value. Thread-safe, except for the current value.
+ */
 @SuppressWarnings("unchecked") // the adapter returns values of type S
 public final class StateType<S> implements DescribedState {
     private static final int BUFFER_BYTES = 32 << 10;
@@ -88,7 +91,7 @@ public final class StateType<S> implements DescribedState {
         }
     }
 
-    /** Makes a state immutable. Parts that are frozen already, such as those of {@code previous}, are shared. */
+    /** Makes a state immutable. Parts that already are, such as those of {@code previous}, are not copied. */
     public S freeze(S state, @Nullable S previous) {
         Objects.requireNonNull(state, "a declared state must not be null");
         Nesting nesting = new Nesting();
@@ -98,7 +101,7 @@ public final class StateType<S> implements DescribedState {
                         : adapter.freeze(state, nesting));
     }
 
-    /** Writes a frozen state so that the active application version can read it. Leaves the stream open. */
+    /** Writes an immutable state so that the active application version can read it. Leaves the stream open. */
     public void write(S state, OutputStream target, @Nullable SnapshotScope scope) throws IOException {
         JsonOutput out = new JsonOutput(target, BUFFER_BYTES);
         if (former != null && scope != null && isBefore(former, scope)) {
@@ -133,7 +136,7 @@ public final class StateType<S> implements DescribedState {
                 .orElseGet(() -> new ReaderSchema.OfVersion(scope.versionInForce(), isEarlier(scope)));
     }
 
-    /** Reads a frozen state, to the end of the stream. */
+    /** Reads a state to the end of the stream, and returns it deeply immutable. */
     public S read(InputStream source, @Nullable SnapshotScope scope) throws IOException {
         JsonInput in = new JsonInput(source, scope == null ? Origin.UNKNOWN : origin(scope));
         Object state;

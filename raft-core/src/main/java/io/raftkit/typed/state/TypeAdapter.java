@@ -20,12 +20,12 @@ sealed interface TypeAdapter
         return value;
     }
 
-    /** The value of a field that a snapshot lacks, or that is null. */
+    /** The substitute for null in a field of this type: an empty container, a primitive's default, or else null. */
     default @Nullable Object absent() {
         return null;
     }
 
-    /** The types of the values directly inside this one. */
+    /** The adapters for the values directly inside this type, such as its fields or elements, or for its subtypes. */
     default List<TypeAdapter> parts() {
         return List.of();
     }
@@ -53,7 +53,7 @@ sealed interface TypeAdapter
         return value == null ? null : freeze(value, nesting);
     }
 
-    /** This type, and all that its values can contain. */
+    /** This adapter, and the adapters of all types that its values can contain at any depth. */
     default Set<TypeAdapter> reachable() {
         Set<TypeAdapter> found = new LinkedHashSet<>(List.of(this));
         for (Deque<TypeAdapter> open = new ArrayDeque<>(found); !open.isEmpty(); ) {

@@ -14,7 +14,7 @@ import jakarta.inject.Singleton;
 import java.nio.file.Path;
 
 /**
- * A durable key-value node, with one Dagger module for each port.
+ * A durable key-value node, with one Dagger module each for its log, snapshots, transport and state machine.
  *
  * <pre>{@code
  * try (RaftNode node = KeyValueApp.create(

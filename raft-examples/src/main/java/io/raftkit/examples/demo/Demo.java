@@ -87,7 +87,7 @@ final class Demo {
         return new Election(elected - before, elected - up);
     }
 
-    /** The duration of the first election in seconds, with and without the start of the three nodes. */
+    /** The duration of the first election in seconds, measured from before and from after the three nodes start. */
     private record Election(double sinceStart, double sinceAllRan) {}
 
     private double populate() throws InterruptedException {
@@ -157,7 +157,7 @@ final class Demo {
         terminal.passed("they are equal");
     }
 
-    /** Writes pairs concurrently, and returns when all are committed and applied. */
+    /** Writes key-value pairs concurrently, and returns when all are committed and applied. */
     private void write(RaftNode leader, String prefix, int count) throws InterruptedException {
         ReplicatedKeyValues store = new ReplicatedKeyValues(leader, STEP_LIMIT);
         List<CompletableFuture<Void>> writes = new ArrayList<>();

@@ -23,7 +23,7 @@ public final class FreePorts {
     /**
      * Chooses {@code count} different ports.
      *
-     * @throws IOException if there are too few
+     * @throws IOException if too few free ports are found
      */
     public static List<Integer> choose(int count) throws IOException {
         List<ServerSocket> held = new ArrayList<>();

@@ -67,7 +67,10 @@ final class LiveDemo implements LiveCluster, AutoCloseable {
         running.put(id, new Running(node, metrics, false));
     }
 
-    /** Writes through any running node. A failed write is not retried, because the next one follows soon. */
+    /**
+     * Writes through any node that is ready and connected. A failed write is not retried, because the next one follows
+     * soon.
+     */
     private void write() {
         writes++;
         Bytes command = Commands.set("key-" + writes % KEYS, Bytes.utf8("value " + writes));

@@ -93,7 +93,7 @@ public final class ElectionCommand implements Callable<Integer> {
         return String.format(Locale.ROOT, "%.1f s", (System.nanoTime() - start) / 1e9);
     }
 
-    /** Starts an instance. The first ports are for Raft, the others for HTTP. */
+    /** Starts an instance. The first half of {@code ports} is for Raft, the second for HTTP. */
     private void start(int instance, List<Integer> ports, Path directory) throws IOException {
         String name = name(instance);
         List<String> command = new ArrayList<>(List.of(
@@ -120,8 +120,8 @@ public final class ElectionCommand implements Callable<Integer> {
     }
 
     /**
-     * Waits until an instance does the work, and returns its number. Skips the {@code former} worker, which may not
-     * have handled its termination signal yet.
+     * Waits until an instance reports that it is the elected worker, and returns its number. Skips the {@code former}
+     * worker, which may not have handled its termination signal yet.
      */
     private int awaitWorker(List<Integer> ports, int former) throws IOException, InterruptedException {
         return await(

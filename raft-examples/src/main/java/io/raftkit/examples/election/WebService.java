@@ -33,13 +33,13 @@ final class WebService {
                 NettyTransport.create(), // on loopback addresses; see docs/operations/SECURITY.md for others
                 self,
                 Arrays.copyOfRange(arguments, 3, arguments.length));
-        Runtime.getRuntime().addShutdownHook(new Thread(coordination::close)); // another goes on at once
+        Runtime.getRuntime().addShutdownHook(new Thread(coordination::close)); // another instance takes over
 
         coordination.leadership("worker", self).whileLeading(leadership -> {
             works = true;
             try {
                 while (leadership.isSurelyMine()) {
-                    TimeUnit.MILLISECONDS.sleep(10); // the work; what it writes to should check leadership.token()
+                    TimeUnit.MILLISECONDS.sleep(10); // the work; its target should check leadership.token()
                 }
             } finally {
                 works = false;

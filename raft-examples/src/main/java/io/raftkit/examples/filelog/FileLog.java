@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An example of a log store: one file, to which every write appends records. {@link BlockingLogStore} queues the writes
- * and calls this class on the disk loop.
+ * and calls this class on the node's event loop for disk I/O.
  *
  * <pre>
  *    0  int    length  of the whole record
@@ -236,7 +236,7 @@ public final class FileLog implements BlockingLog {
         base = lastIncluded;
     }
 
-    /** A record with space for its content. */
+    /** Allocates a record, with its length and kind set, and positioned at its content. */
     private static ByteBuffer newRecord(char kind, int contentBytes) {
         ByteBuffer record = ByteBuffer.allocate(HEADER_BYTES + contentBytes);
         return record.putInt(record.capacity()).position(16).put((byte) kind);
@@ -259,7 +259,7 @@ public final class FileLog implements BlockingLog {
         end += record.capacity();
     }
 
-    /** Copies the remaining entries to a new file once they are less than half of the old one. */
+    /** Rewrites the file without the entries up to {@code upTo}, but only if that drops more than half of its bytes. */
     @Override
     public void compact(LogId upTo) throws IOException {
         int count = (int) (upTo.index() - base.index());
@@ -349,7 +349,7 @@ public final class FileLog implements BlockingLog {
         return channel;
     }
 
-    /** Unless a write failed, appends a record that marks all others as durable. */
+    /** Closes the file. If all records are synced, first appends a record that marks them as durable. */
     @Override
     public void close() throws IOException {
         try {
@@ -357,7 +357,7 @@ public final class FileLog implements BlockingLog {
                 seal();
             }
         } catch (NoSpaceException e) {
-            // The log is complete without that record.
+            // The log is complete without the final 'S' record.
         } finally {
             close(channel);
             close(copy);

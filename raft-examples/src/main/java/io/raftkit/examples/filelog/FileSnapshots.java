@@ -58,7 +58,7 @@ public final class FileSnapshots implements SnapshotStore {
 
     private final Path directory;
 
-    /** The highest index first. */
+    /** The committed snapshots, the highest index first. */
     private final List<Stored> committed = new ArrayList<>();
 
     private final Set<Attempt> attempts = new HashSet<>();
@@ -224,7 +224,7 @@ public final class FileSnapshots implements SnapshotStore {
         }
     }
 
-    /** The numbers of all files, ascending. */
+    /** The distinct numbers N of all {@code N.state} and {@code N.snapshot} files, ascending. */
     private List<Long> numbers() throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             return files.map(file -> String.valueOf(file.getFileName()))

@@ -5,12 +5,12 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
- * The database or schema of one store of one node. Holds all that differs between database products; {@link Sqlite} and
- * {@link Postgres} are examples. Error messages name it by {@code toString()}.
+ * The database or schema that holds one node's log store or snapshot store. Holds all that differs between database
+ * products; {@link Sqlite} and {@link Postgres} are examples. Error messages name it by {@code toString()}.
  */
 public interface Database {
     /**
-     * Opens a connection in auto-commit mode. Called again when the store has lost it. The connection must
+     * Opens a connection in auto-commit mode. Called again when the store has lost its connection. The connection must
      *
      * <ul>
      *   <li>commit durably, so that a commit survives a power failure;

@@ -24,7 +24,7 @@ import java.util.UUID;
  * An example of a log in a database. All changes between two syncs are one transaction.
  *
  * <pre>
- *   raft_log_owner   one row: group, node, and the version that a new connection must find
+ *   raft_log_owner   one row: group, node, and a counter that reveals outside changes (see {@link Sql})
  *   raft_log_head    one row: incarnation, term and vote, and the base, which is the entry before the first
  *   raft_log_entry   a row for each entry, as {@link LogEntry#record}, which includes a checksum
  * </pre>
@@ -147,7 +147,7 @@ public final class JdbcLog implements BlockingLog, RiskSource {
         return entries;
     }
 
-    /** Verifies that the row holds the entry at {@code index}, undamaged. */
+    /** Parses the row's entry. Fails if it is corrupt or does not have the given {@code index}. */
     private LogEntry entry(ResultSet row, long index) throws SQLException {
         try {
             LogEntry entry = LogEntry.parse(Bytes.wrap(row.getBytes("content")));

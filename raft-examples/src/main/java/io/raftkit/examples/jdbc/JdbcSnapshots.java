@@ -32,11 +32,11 @@ import org.slf4j.LoggerFactory;
  * An example of a snapshot store in a database. It keeps the last two snapshots.
  *
  * <pre>
- *   raft_snapshot_owner   one row: group, node, and the version that a new connection must find
+ *   raft_snapshot_owner   one row: group, node, and a counter that reveals outside changes (see {@link Sql})
  *   raft_snapshot_piece   the states, in rows of up to 1 MiB, so that none has to fit into the heap
  *   raft_snapshot         {@link Snapshot#encode} and the node's incarnation, inserted after the last piece:
  *                         this commits the snapshot
- *   raft_snapshot_note    the node's note, if it has saved one
+ *   raft_snapshot_note    the marker that the node's state has diverged, if any ({@link #saveNote})
  * </pre>
  *
  * <p>Each statement is a transaction of its own, so writers and readers can share a connection. Each attempt has a new
@@ -59,7 +59,7 @@ public final class JdbcSnapshots implements SnapshotStore, RiskSource {
 
     private record Stored(long id, Snapshot snapshot, Incarnation incarnation) {}
 
-    /** A store that connects when it is claimed. */
+    /** A store that connects to the database when the node calls {@link #claim}. */
     public JdbcSnapshots(Database database) {
         this.database = database;
         this.sql = new Sql(database, "raft_snapshot_owner");
@@ -141,7 +141,9 @@ public final class JdbcSnapshots implements SnapshotStore, RiskSource {
         }
     }
 
-    /** Closes the store. The pieces of open writers stay, as after a crash, until the next {@link #begin}. */
+    /**
+     * Closes the store. The rows that open writers have inserted stay, as after a crash, until the next {@link #begin}.
+     */
     @Override
     public void close() {
         // Close before synchronizing: this ends a call that holds the monitor while it waits for the database.
@@ -163,7 +165,10 @@ public final class JdbcSnapshots implements SnapshotStore, RiskSource {
                 .orElseThrow(() -> new IOException("the snapshot at " + snapshot.lastIncluded() + " was deleted"));
     }
 
-    /** The highest index first. Of two snapshots with the same index, the later attempt counts. */
+    /**
+     * The {@link #KEPT} newest snapshots, the highest index first. Of two snapshots with the same index, the later
+     * attempt counts.
+     */
     private List<Stored> kept() throws IOException {
         Map<Long, Stored> byIndex = new TreeMap<>(Comparator.reverseOrder());
         for (Stored each : sql.list("SELECT * FROM raft_snapshot ORDER BY id", this::stored)) {
@@ -182,7 +187,7 @@ public final class JdbcSnapshots implements SnapshotStore, RiskSource {
         }
     }
 
-    /** Deletes old snapshots, and the pieces of attempts that failed or were interrupted by a crash. */
+    /** Deletes old snapshots, and the rows of snapshot writes that failed or were interrupted by a crash. */
     private void deleteUnused() throws IOException {
         Set<Long> unused = new HashSet<>(ids());
         kept().forEach(each -> unused.remove(each.id()));
@@ -251,7 +256,7 @@ public final class JdbcSnapshots implements SnapshotStore, RiskSource {
         }
     }
 
-    /** Inserts a row whenever a piece is full. */
+    /** Buffers a snapshot's state, and inserts a row for every {@link #PIECE_BYTES} bytes. */
     private final class PieceOutput extends OutputStream {
         private final long id;
         private final ByteArrayOutputStream piece = new ByteArrayOutputStream();
@@ -290,7 +295,10 @@ public final class JdbcSnapshots implements SnapshotStore, RiskSource {
         }
     }
 
-    /** Fetches one piece at a time. Ends early if the snapshot is deleted, which the verifying stream reports. */
+    /**
+     * Reads a snapshot's state row by row. Ends early if the snapshot is deleted, which {@link SnapshotStore#verified}
+     * reports.
+     */
     private final class PieceInput extends InputStream {
         private final long id;
         private InputStream piece = InputStream.nullInputStream();

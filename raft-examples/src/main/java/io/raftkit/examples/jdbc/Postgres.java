@@ -16,7 +16,7 @@ import java.util.Properties;
  *
  * @param url such as {@code jdbc:postgresql://host/database?user=raft&password=secret}
  * @param schema holds the tables of one node; created if necessary
- * @param store names the lock, so that log and snapshots can share a schema
+ * @param store {@code log} or {@code snapshots}; selects the advisory lock, so that both stores can share a schema
  */
 public record Postgres(String url, String schema, String store) implements Database {
     private static final String LOCK_NOT_AVAILABLE = "55P03";

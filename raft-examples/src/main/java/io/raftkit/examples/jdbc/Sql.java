@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connection of a store. Runs one statement at a time, and reports failures as the ports do: by IOException.
+ * The JDBC connection of a log or snapshot store. Runs one statement at a time, and reports failures by IOException.
  *
  * <p>A lost connection takes the open transaction and the store's lock with it. It is therefore replaced only if no
  * change was waiting for its commit, and the database is as this store left it. A version in the owner table proves the
@@ -43,7 +43,7 @@ final class Sql implements AutoCloseable {
 
     private @Nullable Connection connection;
 
-    /** The last committed version. Its column is named {@code starts}. */
+    /** The last committed value of the owner table's column {@code starts}, which each transaction increments. */
     private long version;
 
     /** Whether a caller relies on changes that are not committed yet. */
@@ -54,10 +54,10 @@ final class Sql implements AutoCloseable {
 
     private volatile boolean isOpen;
 
-    /** Why a call is waiting for the database. */
+    /** Why a call is waiting to reconnect to the database; null if none is. */
     private volatile @Nullable String outage;
 
-    /** Why all further calls fail. */
+    /** Why all further calls fail; null unless the store has failed permanently. */
     private volatile @Nullable String failure;
 
     /** A function that calls JDBC. It may be called again on a new connection. */
@@ -137,7 +137,7 @@ final class Sql implements AutoCloseable {
         });
     }
 
-    /** Makes a value of each row. */
+    /** Runs a query, and maps each row to a value. */
     <T> List<T> list(String text, Call<ResultSet, T> ofRow, Object... parameters) throws IOException {
         Call<ResultSet, List<T>> ofRows = rows -> {
             List<T> values = new ArrayList<>();
@@ -149,7 +149,10 @@ final class Sql implements AutoCloseable {
         return query(text, ofRows, parameters);
     }
 
-    /** Makes one value of all rows. Leaves no transaction of its own open, which a server's timeout would end. */
+    /**
+     * Runs a query, and maps its result set to one value. Unless changes await a commit, then ends the transaction,
+     * because a server may time out an idle one.
+     */
     synchronized <T> T query(String text, Call<ResultSet, T> ofRows, Object... parameters) throws IOException {
         try {
             return attempt(() -> select(text, ofRows, parameters));
@@ -166,7 +169,7 @@ final class Sql implements AutoCloseable {
         return problem == null ? List.of() : List.of(new Risk(Risk.Kind.OTHER, problem));
     }
 
-    /** Discards changes that are not committed, and releases the lock. */
+    /** Discards uncommitted changes, and disconnects, which releases the store's lock in the database. */
     @Override
     public void close() {
         isOpen = false; // makes a call that is reconnecting give up and release the monitor
@@ -176,7 +179,10 @@ final class Sql implements AutoCloseable {
         }
     }
 
-    /** Runs {@code work}, and repeats it once on a new connection if that is safe. */
+    /**
+     * Runs {@code work}, and repeats it once on a new connection if the old one was lost with no uncommitted changes
+     * and no commit in doubt.
+     */
     private <T> T attempt(Work<T> work) throws IOException {
         for (boolean isRepeated = false; ; isRepeated = true) {
             if (failure != null) {
@@ -256,7 +262,7 @@ final class Sql implements AutoCloseable {
         }
     }
 
-    /** Commits the transaction, and returns the version that the owner table now has. */
+    /** Commits the transaction, and returns the new value for {@link #version}. */
     private long commitChanges() throws SQLException, IOException {
         isInDoubt = true;
         connection().commit();

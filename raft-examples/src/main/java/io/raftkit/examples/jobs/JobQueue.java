@@ -30,7 +30,8 @@ public class JobQueue extends DeclaredStateMachine<Command, Query, Answer, JobQu
     private static final int MESSAGES_AT_ONCE = 100;
 
     /**
-     * The queue's state. {@code waiting}, {@code running} and {@code outbox} are keyed by job, ticket and message id.
+     * The queue's state. {@code waiting}, {@code running} and {@code outbox} are keyed by job id, ticket id and message
+     * id.
      */
     public record State(
             long lastId,

@@ -21,7 +21,10 @@ public final class Jobs {
         }
     }
 
-    /** Takes the oldest job, which returns to the queue unless it is finished in time. Answers a {@link Ticket}. */
+    /**
+     * Takes the oldest waiting job, which returns to the queue unless it is finished in time. Answers a {@link Ticket},
+     * or {@link Ignored} if no job is waiting.
+     */
     public record Take(int timeoutMillis) implements Command {}
 
     public record Finish(long ticket) implements Command {}
@@ -52,6 +55,6 @@ public final class Jobs {
     /** For each job text, the number of waiting or running jobs with that text. */
     public record Report(Map<String, Integer> jobs) implements Answer {}
 
-    /** Later messages have greater ids, also after a restore. */
+    /** A message in the outbox. Later messages have greater ids, also after the restore of a backup. */
     public record Message(long id, String text) {}
 }

@@ -15,11 +15,14 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends the outbox of a {@link JobQueue} while its node is the ready leader: each message at least once, in order. */
+/**
+ * Sends the outbox of a {@link JobQueue} while its node is the leader, from {@link #leaderReady} on: each message at
+ * least once, in order.
+ */
 public final class OutboxSender implements NodeListener {
     private static final Logger LOG = LoggerFactory.getLogger(OutboxSender.class);
 
-    /** The outside system. It skips a message unless its id is greater than all that it has stored. */
+    /** The outside system. It must skip a message whose id is not greater than all ids that it has stored. */
     public interface Receiver {
         /** Completes when the messages are stored, and fails after a timeout at the latest. */
         CompletableFuture<?> send(List<Message> messages);
@@ -46,8 +49,9 @@ public final class OutboxSender implements NodeListener {
     }
 
     /**
-     * Sends the outbox if this node is the ready leader and no send is in progress. Call it periodically, on the thread
-     * of {@code executor}. It reads with a local query, so that polling does not wake a quiet (idle) group.
+     * Sends the oldest messages of the outbox if this node leads, {@link #leaderReady} was called, and no send is in
+     * progress. Call it periodically, on the thread of {@code executor}. It reads with a local query, so that polling
+     * does not wake a quiet (idle) group.
      */
     public void poll(RaftNode node, Executor executor) {
         if (isReadyLeader && round.isDone()) {

@@ -37,8 +37,9 @@ final class Attempts {
     private volatile @Nullable CompletableFuture<Bytes> latest;
 
     /**
-     * The failure of the last attempt; null while one is in progress. The thread that sets it to null either begins the
-     * next attempt or completes the outcome with it, so no attempt begins after the client was told of a failure.
+     * The retryable failure of the last attempt; null while an attempt is in progress. The thread that sets it to null
+     * either begins the next attempt or completes the outcome with it, so no attempt begins after the client was told
+     * of a failure.
      */
     private final AtomicReference<@Nullable RaftException> refusal = new AtomicReference<>();
 
@@ -74,14 +75,14 @@ final class Attempts {
         return attempts.run(() -> expired.apply("no answer within " + limit.toMillis() + " ms"));
     }
 
-    /** Makes the first attempt. */
+    /** Makes the first attempt, and returns the outcome of the whole operation. */
     CompletableFuture<Bytes> run(Supplier<RaftException> expired) {
         attempt();
         return outcome.exceptionallyCompose(failure ->
                 CompletableFuture.failedFuture(failure instanceof TimeoutException ? onExpiry(expired) : failure));
     }
 
-    /** Begins no further attempt. If the last one was or will be refused, its refusal is the outcome. */
+    /** Begins no further attempt. If the last attempt fails or has failed, its failure is the outcome. */
     void beginNoMore() {
         isLastAttempt = true;
         RaftException refused = refusal.getAndSet(null);

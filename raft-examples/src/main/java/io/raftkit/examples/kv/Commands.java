@@ -16,8 +16,8 @@ import java.util.Optional;
  */
 public final class Commands {
     /**
-     * The version of these commands, for {@code RaftNodeBuilder.applicationVersion}. Version 1 adds {@link #write} and
-     * {@link #now}, which are refused until all members have declared it.
+     * The application version of these commands, for {@code RaftNodeBuilder.applicationVersion}. Version 1 adds
+     * {@link #write} and {@link #now}, which are refused until all members have declared it.
      */
     public static final int VERSION = 1;
 
@@ -87,7 +87,8 @@ public final class Commands {
     }
 
     /**
-     * Only advances the time of the store, because pairs expire only when it applies a command. The result is empty.
+     * Only advances the time of the store, because keys expire only when the store applies a command. The result is
+     * empty.
      */
     public static Bytes now() {
         return Bytes.wrap(new byte[] {NOW});
@@ -136,7 +137,9 @@ public final class Commands {
                 : Optional.empty();
     }
 
-    /** A result without the reason for a refusal, which may quote an exception of the JVM. */
+    /**
+     * Strips the reason from the result of a refused command: it may quote an exception, whose text can vary by JVM.
+     */
     static Bytes withoutReason(Bytes result) {
         return !result.isEmpty() && result.at(0) == REFUSED ? result.slice(0, 1) : result;
     }

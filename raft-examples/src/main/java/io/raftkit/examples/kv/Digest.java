@@ -4,7 +4,7 @@ import io.raftkit.model.Bytes;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** SHA-256. */
+/** Computes SHA-256 digests. */
 final class Digest {
     /** The length of a short digest, which is enough to tell contents apart. */
     static final int SHORT_BYTES = 16;

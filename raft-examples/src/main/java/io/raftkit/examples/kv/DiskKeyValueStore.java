@@ -24,7 +24,7 @@ import org.mapdb.Serializer;
 public final class DiskKeyValueStore extends MapDbStateMachine {
     private static final String MAP = "state";
 
-    /** The name of the map in the old format, whose pairs have no versions. */
+    /** The name of the MapDB map of the old format, which stores values without a {@link Pair#version}. */
     private static final String FORMER_MAP = "pairs";
 
     private State contents;
@@ -43,8 +43,8 @@ public final class DiskKeyValueStore extends MapDbStateMachine {
     }
 
     /**
-     * Migrates the pairs of an old map, in several commits if there are many. A restart after a crash continues the
-     * migration.
+     * Moves the key-value pairs from {@link #FORMER_MAP} to {@link #MAP}, in several commits if there are many. A
+     * restart after a crash continues the migration.
      */
     private void convert(BTreeMap<String, byte[]> former) {
         former.entryIterator().forEachRemaining(pair -> {

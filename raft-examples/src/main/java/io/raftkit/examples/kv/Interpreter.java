@@ -37,7 +37,7 @@ final class Interpreter {
         }
     }
 
-    /** Reads the whole command before it changes anything. */
+    /** Applies a command. Decodes all of it before changing the state, so that a malformed command has no effect. */
     private static Bytes applyReadable(Bytes command, State state) {
         byte kind = command.at(0);
         if (kind > Commands.COMPARE_AND_SET && !state.hasVersions()) {
@@ -65,7 +65,7 @@ final class Interpreter {
         }
     }
 
-    /** Performs a write, unless a write with the same id was performed before. */
+    /** Performs a write, unless a result is stored for its id, or it has an id and no more results can be stored. */
     private static Bytes once(Write write, Bytes command, State state) {
         if (write.id().isEmpty()) {
             return perform(write, state).encode();
@@ -126,7 +126,7 @@ final class Interpreter {
         };
     }
 
-    /** Writes a snapshot of a {@linkplain State#save saved} state. */
+    /** Writes a snapshot of the map that {@link State#save} has completed. */
     static void write(Pairs saved, OutputStream target) throws IOException {
         PairFormat.write(saved, new DataOutputStream(new BufferedOutputStream(target)));
     }

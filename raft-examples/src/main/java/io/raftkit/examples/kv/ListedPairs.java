@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pairs that clients can list in parts during concurrent writes. A list shows the pairs as they were when it began: it
- * saves the old value of each pair that changes before the list reaches it.
+ * Key-value pairs that clients can list in parts, one per query, during concurrent writes. A list shows the pairs as
+ * they were when it began: it saves the old value of each pair that changes before the list reaches it.
  *
  * <pre>
  *   pairs        a=1 b=2 c=3
@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class ListedPairs implements Pairs {
-    /** A part ends when it exceeds this size. */
+    /** A {@link Part} ends when its keys and values exceed this size. */
     private static final int MAX_PART_BYTES = 64 << 10;
 
-    /** The limit for open lists. Beyond it, the least recently read list is ended. */
+    /** The maximum number of listings in progress. Beyond it, the least recently read one is aborted. */
     static final int MAX_LISTS = 1024;
 
     /** The heap overhead of a saved pair, in addition to its key and value. */
@@ -36,7 +36,7 @@ final class ListedPairs implements Pairs {
     private final Pairs pairs;
     private final long maxKeptBytes;
 
-    /** The open lists by their client-chosen number, the least recently read first. */
+    /** The listings in progress by their client-chosen number, the least recently read first. */
     private final Map<Long, Progress> lists = new LinkedHashMap<>();
 
     /**
@@ -49,12 +49,12 @@ final class ListedPairs implements Pairs {
         this.maxKeptBytes = maxKeptBytes;
     }
 
-    /** Limits the old values to a sixteenth of the heap. */
+    /** Limits the old values that are saved for listings in progress to a sixteenth of the heap. */
     ListedPairs(Pairs pairs) {
         this(pairs, Runtime.getRuntime().maxMemory() / 16);
     }
 
-    /** How far a list was read. */
+    /** The state of one listing: the key that it has reached, and the old values of later keys that have changed. */
     private static final class Progress {
         private final String prefix;
         private final Predicate<Bytes> isShown;
@@ -89,7 +89,7 @@ final class ListedPairs implements Pairs {
             return OVERHEAD_BYTES + key.length() + (value == null ? 0 : value.length());
         }
 
-        /** Removes the first old value. */
+        /** Removes and returns the saved old value with the lowest key. */
         Map.Entry<String, Optional<Bytes>> pollOld() {
             Map.Entry<String, Optional<Bytes>> first = old.pollFirstEntry();
             keptBytes -= sizeOf(first.getKey(), first.getValue().orElse(null));
@@ -104,7 +104,7 @@ final class ListedPairs implements Pairs {
      * Begins a list and returns its first part.
      *
      * @param prefix the beginning of the keys to list
-     * @param isShown whether a value is listed; does not change
+     * @param isShown whether a value is listed; must always give the same answer for the same value
      */
     Part begin(long list, String prefix, Predicate<Bytes> isShown) {
         lists.put(list, new Progress(prefix, isShown));
@@ -137,7 +137,7 @@ final class ListedPairs implements Pairs {
         lists.remove(list);
     }
 
-    /** Merges the current pairs with the old values, which take precedence. */
+    /** Reads a listing's next part. Old values that were saved for the listing take precedence over current ones. */
     private Part read(Progress list) {
         List<Map.Entry<String, Bytes>> part = new ArrayList<>();
         Iterator<Map.Entry<String, Bytes>> rest = pairs.from(list.reached + '\0');

@@ -10,13 +10,13 @@ import java.util.stream.Stream;
  * A key and its value.
  *
  * @param version greater than that of every earlier write; 0 if the value was written before all members of the cluster
- *     supported versions
+ *     supported {@link Commands#VERSION}
  * @param expires the expiry time in seconds since 1970; 0 for never
  */
 public record Pair(String key, Bytes value, long version, long expires) {
     private static final int HEADER_BYTES = 2 * Long.BYTES;
 
-    /** The length of a digest as a tag: 32 hexadecimal digits in quotes. */
+    /** The length of an {@code ETag} that is a digest of the value: 32 hexadecimal digits in quotes. */
     private static final int DIGEST_LENGTH = 2 * Digest.SHORT_BYTES + 2;
 
     /** A pair without a version, which does not expire. */
@@ -30,8 +30,8 @@ public record Pair(String key, Bytes value, long version, long expires) {
     }
 
     /**
-     * Whether this value matches one of the comma-separated tags. A value also matches the tag that it would have
-     * without a version.
+     * Whether this value matches one of the comma-separated {@code ETag}s, by its {@link #tag} or by the digest that
+     * would be its tag without a version.
      */
     boolean hasOneOf(String tags) {
         List<String> all = Stream.of(tags.split(",")).map(String::strip).toList();

@@ -10,11 +10,12 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 
 /**
- * The encoding of snapshots and lists, big-endian: the format (byte), the number of entries (int), and for each the
- * length of the key (unsigned short), the key in UTF-8, the length of the value (int) and the value.
+ * The encoding of key-value pairs in snapshots and query results, big-endian: the format (byte), the number of entries
+ * (int), and for each the length of the key (unsigned short), the key in UTF-8, the length of the value (int) and the
+ * value.
  *
- * <p>Format 1 has the keys and values of clients. Nodes write it until all members support versions. Format 2 has the
- * raw entries of a {@link State}.
+ * <p>Format 1 has the keys and values of clients. Nodes write it until all members support {@link Commands#VERSION}.
+ * Format 2 has the raw entries of a {@link State}.
  */
 final class PairFormat {
     private static final int PLAIN = 1;
@@ -22,7 +23,7 @@ final class PairFormat {
 
     private PairFormat() {}
 
-    /** Writes a snapshot of a {@linkplain State#save saved} state. */
+    /** Writes a snapshot of the map that {@link State#save} has completed. */
     static void write(Pairs saved, DataOutputStream target) throws IOException {
         if (saved.get(State.TIME) != null) {
             write(saved, saved.size(), target);

@@ -7,8 +7,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 
 /**
- * A consistent list of all pairs, read in parts. Each part is at most 64 KiB long, or has one large pair. Request a
- * part only after the previous one has arrived.
+ * A consistent list of all pairs, read in parts. A part ends with the pair that takes it over 64 KiB. Request a part
+ * only after the previous one has arrived.
  */
 public final class PairList implements AutoCloseable {
     private final long number = ThreadLocalRandom.current().nextLong();
@@ -39,12 +39,12 @@ public final class PairList implements AutoCloseable {
         });
     }
 
-    /** Whether the last part was read. */
+    /** Whether the last part was read, or the list was closed. */
     public boolean isComplete() {
         return isComplete;
     }
 
-    /** Ends a list that is not complete, so that the node no longer keeps old values for it. */
+    /** Ends the listing if it is not complete, so that the node stops saving overwritten values for it. */
     @Override
     public void close() {
         if (!isComplete) {

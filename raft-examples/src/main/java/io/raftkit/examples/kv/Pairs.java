@@ -10,10 +10,10 @@ interface Pairs extends Iterable<Map.Entry<String, Bytes>> {
     @Nullable
     Bytes get(String key);
 
-    /** Sets the value of a key, and may keep the array of the value. */
+    /** Sets the value of a key. May keep the value's backing array without copying it. */
     void put(String key, Bytes value);
 
-    /** Returns whether the key existed. */
+    /** Removes a key, and returns whether it existed. */
     boolean remove(String key);
 
     int size();

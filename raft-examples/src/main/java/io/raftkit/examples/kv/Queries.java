@@ -26,7 +26,7 @@ public final class Queries {
     static final byte NEXT_OF_LIST = 7;
     static final byte END_LIST = 8;
 
-    /** A page ends when its values exceed this. */
+    /** The result of {@link #page} ends once its values exceed this size. */
     private static final int MAX_PAGE_BYTES = 1 << 20;
 
     private static final Bytes ABSENT = Bytes.wrap(new byte[] {0});
@@ -34,7 +34,7 @@ public final class Queries {
     /** The first byte of a result with pairs. Their earliest expiry follows, in seconds (long, 0 for never). */
     private static final byte PRESENT = 1;
 
-    /** Begins each part of a list, instead of {@link #PRESENT}, unless it is the last. */
+    /** The first byte of each part of a {@link PairList} except the last, which begins with {@link #PRESENT}. */
     private static final byte MORE_FOLLOWS = 2;
 
     private Queries() {}
@@ -64,17 +64,17 @@ public final class Queries {
         return Bytes.wrap(target.array());
     }
 
-    /** The first part of a {@link PairList}. */
+    /** The query that begins the {@link PairList} with this number, and returns its first part. */
     static Bytes beginList(long number) {
         return ofList(BEGIN_LIST, number);
     }
 
-    /** The next part of a list that the same node has begun. */
+    /** The query for the next part of a {@link PairList}. It must go to the node that returned the first part. */
     static Bytes nextOfList(long number) {
         return ofList(NEXT_OF_LIST, number);
     }
 
-    /** Ends a list that is not complete. */
+    /** The query that ends a {@link PairList} before its last part. */
     static Bytes endList(long number) {
         return ofList(END_LIST, number);
     }
@@ -110,14 +110,14 @@ public final class Queries {
 
     /**
      * Whether a pair in the result expires at or before {@code second}. Such a pair is still returned if no command has
-     * advanced the time of the log since.
+     * advanced the store's time past its expiry.
      */
     static boolean isOverdue(Bytes result, long second) {
         long first = result.equals(ABSENT) ? 0 : result.longAt(1);
         return first > 0 && first <= second;
     }
 
-    /** The pairs in the result of {@link #page}, or in a part of a list. */
+    /** The pairs in the result of {@link #page}, or in a part of a {@link PairList}. */
     public static List<Pair> pairs(Bytes result) {
         List<Pair> pairs = new ArrayList<>();
         try {

@@ -92,7 +92,7 @@ public final class ReplicatedKeyValues implements KeyValues {
                 : completed(Outcome.NOT_YET_POSSIBLE);
     }
 
-    /** Performs a conditional write with the commands that all versions understand. */
+    /** Performs a conditional write by a read and a compare-and-set, which all application versions support. */
     private CompletableFuture<Written> compareAndSet(Write write, Bytes value) {
         return pair(write.key()).thenCompose(read -> {
             if (!write.allows(read.orElse(null))) {
@@ -146,8 +146,8 @@ public final class ReplicatedKeyValues implements KeyValues {
     }
 
     /**
-     * Reads pairs. Expiry uses the time of the log, which advances only with writes. If a pair has expired by this
-     * node's clock, this first appends an entry with the current time.
+     * Reads pairs. Expiry uses the timestamps of log entries, which advance only with writes. If a pair in the result
+     * has expired by this node's clock, proposes {@link Commands#now} and reads again.
      */
     private CompletableFuture<Bytes> read(Bytes query) {
         return readOnce(query)

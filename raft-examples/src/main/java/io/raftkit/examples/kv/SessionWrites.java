@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Proposes commands through a session, which applies each once and reports its outcome even if the leader fails. While
- * no session can be opened, for instance because a member runs a version without sessions, commands are proposed
- * directly.
+ * Proposes commands through a {@link Session}, which applies each once and reports its outcome even if the leader
+ * fails. While no session can be opened, for instance because a member runs a version without sessions, commands are
+ * proposed directly.
  */
 final class SessionWrites {
     private static final long PAUSE_SECONDS = 5;
@@ -27,7 +27,7 @@ final class SessionWrites {
         this.node = node;
     }
 
-    /** Fails if the command is not applied within {@code limit}; the exception says whether it still may be. */
+    /** Fails if the command is not applied within {@code limit}; the exception says whether it may be later. */
     CompletableFuture<Bytes> propose(Bytes command, Duration limit) {
         CompletableFuture<@Nullable Session> opening = session();
         Session open = opening.getNow(null);

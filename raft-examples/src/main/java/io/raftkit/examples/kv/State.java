@@ -13,19 +13,19 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a key-value store: pairs, the results of writes that have an id, and the time. Everything expires by the
- * time of the log, so it expires at the same entry on every node.
+ * The state of a key-value store: pairs, the results of writes that have an id, and the time. Pairs and results expire
+ * by the timestamps of log entries, and so at the same entry on every node.
  *
  * <p>All of it is in one sorted map, whose keys begin with the kind of the entry:
  *
  * <pre>
  *   a, digest of an id       digest of the write, its result
- *   e, second, key in here   when this key expires
+ *   e, second, a or v key    when the entry with that key expires
  *   t                        time and counters, see {@link #save}
  *   v, key of a pair         the pair's value
  * </pre>
  *
- * <p>Until all members support versions, there are only pairs without version and expiry, and no time.
+ * <p>Until all members support {@link Commands#VERSION}, there are only pairs without version and expiry, and no time.
  */
 final class State {
     static final String TIME = "t";
@@ -43,8 +43,8 @@ final class State {
     static final int MAX_ANSWERS = 160_000;
 
     /**
-     * The limit for expired entries that one command removes, to keep it short. Expired entries are hidden until they
-     * are removed.
+     * The most expired map entries that one command removes, so that applying it stays fast. Expired entries are hidden
+     * until they are removed.
      */
     private static final int MAX_REMOVED = 200;
 
@@ -59,7 +59,7 @@ final class State {
 
     private final ListedPairs map;
 
-    /** The time of the last command, in microseconds since 1970; 0 if not all members support versions. */
+    /** The time of the last command, in microseconds since 1970; 0 until {@link Commands#VERSION} is active. */
     private long now;
 
     /** All entries that expired up to this second have been removed. */
@@ -90,12 +90,15 @@ final class State {
         return map;
     }
 
-    /** Whether all members have declared support for versions, expiry and {@link Write}. */
+    /** Whether all members support {@link Commands#VERSION}, which adds pair versions, expiry and {@link Write}. */
     boolean hasVersions() {
         return now > 0;
     }
 
-    /** Advances the time to that of a command, and removes expired entries. */
+    /**
+     * Advances the time to that of a command, and removes expired map entries. Does nothing until
+     * {@link Commands#VERSION} is active.
+     */
     void advance(ApplyContext context) {
         if (hasVersions() || context.applicationVersion() >= Commands.VERSION) {
             boolean isFirst = !hasVersions();
@@ -126,7 +129,7 @@ final class State {
         }
     }
 
-    /** The first expired entries whose expiry is {@code second}, modulo {@link #WRAP_SECONDS}. */
+    /** The keys of up to {@code limit} expired entries whose expiry is {@code second}, modulo {@link #WRAP_SECONDS}. */
     private List<String> expiredIn(long second, int limit) {
         String prefix = expiryKey(second, "");
         List<String> expired = new ArrayList<>();
@@ -189,7 +192,7 @@ final class State {
         return stored == null ? null : Pair.of(key, stored);
     }
 
-    /** A pair as it is {@linkplain Pair#stored stored}. */
+    /** A key's expiry, version and value, encoded by {@link Pair#stored}; null if the key is absent or has expired. */
     @Nullable
     Bytes stored(String key) {
         return entry(VALUE + key);
@@ -201,7 +204,7 @@ final class State {
         return now;
     }
 
-    /** Returns whether the key existed. */
+    /** Removes a key, and returns whether it existed and had not expired. */
     boolean remove(String key) {
         return removeEntry(VALUE + key);
     }
@@ -211,7 +214,7 @@ final class State {
         return map.size() - answers - expiries - (hasVersions() ? 1 : 0);
     }
 
-    /** The {@link #stored} pairs from a key on, without visiting those before it. */
+    /** The unexpired pairs from a key on, encoded by {@link Pair#stored}, without visiting those before it. */
     Iterator<Map.Entry<String, Bytes>> from(String first) {
         return StreamSupport.stream(Spliterators.spliteratorUnknownSize(map.from(VALUE + first), 0), false)
                 .filter(pair -> !isExpired(Pair.expiryIn(pair.getValue())))
@@ -224,18 +227,18 @@ final class State {
         return map;
     }
 
-    /** Begins a list of the {@link #stored} pairs. */
+    /** Begins a listing of the unexpired pairs, encoded by {@link Pair#stored}, and returns its first part. */
     ListedPairs.Part beginList(long number) {
         long second = second();
         return map.begin(number, VALUE, stored -> Pair.expiryIn(stored) == 0 || Pair.expiryIn(stored) > second);
     }
 
-    /** The first second in which something may expire; 0 for never. */
+    /** A lower bound for the next expiry: the second after the current one, or 0 if no entry has an expiry. */
     long nextExpiry() {
         return expiries == 0 ? 0 : second() + 1;
     }
 
-    /** The stored result for the id of a write; null if there is none or it has expired. */
+    /** The digest of the write with this id, followed by its result; null if none is stored or it has expired. */
     @Nullable
     Bytes answer(String id) {
         Bytes answer = entry(answerKey(id));

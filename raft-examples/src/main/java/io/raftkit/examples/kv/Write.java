@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
  *     {@link #MAX_ID_BYTES} of UTF-8
  */
 public record Write(String key, @Nullable Bytes value, String expected, int secondsToLive, String id) {
-    /** The key must have a value. */
+    /** For {@link #expected}: the key must have a value. */
     public static final String ANY_VALUE = "*";
 
-    /** The key must have no value. */
+    /** For {@link #expected}: the key must have no value. */
     public static final String NO_VALUE = "-";
 
-    /** The longest {@link #id}. */
+    /** The maximum length of an {@link #id}, in bytes of UTF-8. */
     public static final int MAX_ID_BYTES = 255;
 
     public Write {
@@ -42,7 +42,7 @@ public record Write(String key, @Nullable Bytes value, String expected, int seco
         this(key, value, "", 0, "");
     }
 
-    /** Whether the condition is true. */
+    /** Whether the key's current pair, which is null if the key has no value, meets the condition {@link #expected}. */
     public boolean allows(@Nullable Pair present) {
         return switch (expected) {
             case "" -> true;
@@ -53,8 +53,8 @@ public record Write(String key, @Nullable Bytes value, String expected, int seco
     }
 
     /**
-     * Encodes the part of the command after the key: whether there is a value (1 or 0), the time to live (int), the tag
-     * and the id (each after its length, an unsigned short), and the value.
+     * Encodes the part of the command after the key: whether there is a value (1 or 0), the time to live (int),
+     * {@link #expected} and the id (each after its length, an unsigned short), and the value.
      */
     Bytes encode() {
         byte[] tag = expected.getBytes(UTF_8);

@@ -16,11 +16,11 @@ public record Written(Outcome outcome, long version) {
         DONE(0),
         /** There was no pair to delete. */
         ABSENT(1),
-        /** The condition was false, so nothing was changed. */
+        /** The condition {@link Write#expected} was not met, so nothing was changed. */
         OTHER_VALUE(2),
-        /** The id was already used by a different write, so nothing was changed. */
+        /** The {@link Write#id} was already used by a different write, so nothing was changed. */
         OTHER_WRITE(3),
-        /** The store has reached its limit of ids, so nothing was changed. */
+        /** The store cannot keep the result for another {@link Write#id}, so nothing was changed. */
         TOO_MANY_IDS(4),
         /** A member runs a version that does not support this write, so nothing was changed. */
         NOT_YET_POSSIBLE(5);
@@ -44,7 +44,7 @@ public record Written(Outcome outcome, long version) {
                 .array());
     }
 
-    /** Reads the result of a write. It is empty if a value was set without a version. */
+    /** Decodes the result of a write. Empty bytes mean that a value was set without a {@link Pair#version}. */
     static Written decode(Bytes encoded) {
         if (encoded.isEmpty()) {
             return of(Outcome.DONE);

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Exchanges messages over a pair of streams, one JSON object a line. One thread reads and calls the subscribers.
- * Another one writes, so that senders never block; the queue between them is bounded.
+ * Another one writes, so that senders never block; the output queue is bounded.
  */
 final class JsonLines implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(JsonLines.class);
@@ -53,7 +53,7 @@ final class JsonLines implements AutoCloseable {
         return thread;
     }
 
-    /** Passes messages of this type to {@code subscriber}; returns false if the type has another one. */
+    /** Passes messages of this type to {@code subscriber}; returns false if the type already has a subscriber. */
     boolean subscribe(String type, Consumer<JsonMessage> subscriber) {
         return subscribers.putIfAbsent(type, subscriber) == null;
     }
@@ -72,7 +72,7 @@ final class JsonLines implements AutoCloseable {
         return queue.offer(bytes);
     }
 
-    /** Completes when either stream has ended. */
+    /** Completes when either stream has ended, or {@link #close} is called. */
     CompletableFuture<Void> ended() {
         return ended;
     }

@@ -56,7 +56,7 @@ final class MaelstromNode implements AutoCloseable {
         lines.join().ended().join();
     }
 
-    /** Runs on the thread that reads the input. */
+    /** Handles a client's request, on the thread that reads the input. */
     private void take(JsonMessage request) {
         if (request.body().path("msg_id").isMissingNode() || request.type().equals(StdioTransport.TYPE)) {
             // Do not answer a reply, or a Raft message that arrived before the transport started.

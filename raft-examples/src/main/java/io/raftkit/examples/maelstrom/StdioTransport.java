@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 final class StdioTransport implements Transport {
     private static final Logger LOG = LoggerFactory.getLogger(StdioTransport.class);
 
-    /** The type of Raft messages. */
+    /** The {@code type} in the JSON body of a Raft message. */
     static final String TYPE = "raft";
 
     private final JsonLines lines;
@@ -104,7 +104,7 @@ final class StdioTransport implements Transport {
         return Bytes.wrap(message);
     }
 
-    /** Whether the group matches, and the cluster, if both sides know theirs. */
+    /** Whether the message has this node's group id and cluster id. An unknown cluster id on either side matches. */
     private boolean isOfThisCluster(JsonMessage line) {
         Local self = local;
         String own = cluster.toString();

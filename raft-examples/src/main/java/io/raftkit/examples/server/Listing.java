@@ -21,7 +21,7 @@ final class Listing {
         return lines.toString();
     }
 
-    /** With the {@code ETag} of each pair at the end of its line. */
+    /** Like {@link #of}, with the {@code ETag} of each pair at the end of its line. */
     static String withTags(List<Pair> pairs) {
         StringBuilder lines = new StringBuilder();
         pairs.forEach(

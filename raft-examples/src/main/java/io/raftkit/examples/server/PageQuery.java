@@ -19,7 +19,7 @@ record PageQuery(String prefix, String after, int limit, boolean etags) {
     /**
      * Reads a query. A plus sign is a space, as forms and the libraries of most languages encode it.
      *
-     * @throws IllegalArgumentException with the expected form
+     * @throws IllegalArgumentException if a parameter is unknown or invalid; the message says what is expected
      */
     static PageQuery parse(String rawQuery) {
         PageQuery query = new PageQuery("", "", DEFAULT_LIMIT, false);

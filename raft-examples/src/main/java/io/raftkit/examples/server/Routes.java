@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The HTTP routes of the key-value store.
  *
  * <ul>
- *   <li>{@code GET /} lists every pair; {@code POST /key=value} sets one;
+ *   <li>{@code GET /} lists every pair, or a page of them ({@link PageQuery}); {@code POST /key=value} sets one;
  *   <li>{@code GET|PUT|DELETE /kv/{key}} reads, sets or deletes one value.
  * </ul>
  */

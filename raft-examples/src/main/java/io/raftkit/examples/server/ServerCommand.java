@@ -74,12 +74,12 @@ public final class ServerCommand implements Callable<Integer> {
 
     private static final int MAX_PAIR_BYTES = 1 << 20;
 
-    /** The size of a command in addition to the pair: the request headers and the session header. */
+    /** The bytes that a command may need beyond its key and value: the {@link WriteHeaders} and the session header. */
     private static final int MAX_EXTRA_BYTES = 1 << 10;
 
     private static final int FIRST_HTTP_PORT = 8000;
 
-    /** Where a server keeps its pairs. The members of a cluster may differ in that. */
+    /** Where a server keeps its key-value pairs. The members of a cluster may choose differently. */
     enum StateStorage {
         HEAP,
         DISK,

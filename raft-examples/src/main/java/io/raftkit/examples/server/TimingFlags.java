@@ -7,7 +7,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** The flags that decide how soon a silent leader is replaced. */
+/** The flags that decide how soon an unresponsive leader is replaced. */
 final class TimingFlags {
     /** A longer election timeout is rejected, because its unit is probably wrong. */
     private static final Duration MAX_ELECTION_TIMEOUT = Duration.ofMinutes(60);

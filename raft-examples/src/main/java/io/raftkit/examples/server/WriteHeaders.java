@@ -18,7 +18,7 @@ final class WriteHeaders {
      * The write that a request asks for.
      *
      * @param value null to delete the pair
-     * @throws IllegalArgumentException with the expected form of a header
+     * @throws IllegalArgumentException if a header is invalid; the message says what is expected
      */
     static Write read(HttpRequest request, String key, @Nullable Bytes value) {
         return new Write(key, value, condition(request), secondsToLive(request), id(request));

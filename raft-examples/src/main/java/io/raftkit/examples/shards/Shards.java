@@ -26,7 +26,7 @@ public final class Shards {
         return "shard-" + shard;
     }
 
-    /** Starts a host, and with it the shards that it has stored. */
+    /** Starts a host (a server that runs many Raft groups), and with it the shards that it has stored. */
     public static RaftServer startHost(Endpoint self, String clients, String http, Path directory) {
         return RaftServer.builder()
                 .id(self.id().value())
@@ -38,7 +38,7 @@ public final class Shards {
                 .start();
     }
 
-    /** Creates the shards of a host. Call it once on each of the first hosts, not at later starts: shards may move. */
+    /** Creates the shards of a host. Call it once on each initial host, not at later starts: shards may move. */
     public static void create(RaftHost host, List<Endpoint> hosts) {
         for (int shard = 0; shard < COUNT; shard++) {
             List<Endpoint> members = IntStream.range(shard, shard + REPLICAS)

@@ -92,7 +92,7 @@ public final class ShardsCommand implements Callable<Integer> {
         }
     }
 
-    /** The first ports are for other hosts, the next for clients, the last for HTTP. */
+    /** Starts a host. The first third of {@link #ports} is for Raft, the second for clients, the last for HTTP. */
     private RaftServer start(int host, Path directory) {
         Endpoint self = hosts.get(host);
         return Shards.startHost(

@@ -153,7 +153,7 @@ public final class SimulateCommand implements Callable<Integer> {
         }
     }
 
-    /** The command that repeats this run. */
+    /** The command line that repeats this run, with {@code --only kept} unless {@code kept} is empty. */
     private String command(String kept) {
         return String.format(
                 "java -jar raft-examples.jar simulate --seed %d --nodes %d --duration %dms"

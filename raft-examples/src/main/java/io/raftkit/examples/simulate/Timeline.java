@@ -23,7 +23,7 @@ final class Timeline {
         this.ansi = ansi;
     }
 
-    /** Prints an event. */
+    /** Prints an event, or only counts it once {@link #MAX_LINES} are printed. */
     void print(Happening happening) {
         if (lines++ < MAX_LINES) {
             String time = String.format(Locale.ROOT, "%9.3f s", seconds(happening.at()));
