@@ -52,7 +52,8 @@ public final class Application<C, Q> {
     }
 
     /**
-     * Like {@link #of(int, Supplier)}, with a state on disk. It is closed after its node if it is {@link AutoCloseable}.
+     * Like {@link #of(int, Supplier)}, with a state on disk. The state machine is closed after its node if it is
+     * {@link AutoCloseable}.
      *
      * @param parent a temporary directory, the same for both versions, which you delete
      * @param machines opens the state of a node in a directory below {@code parent}

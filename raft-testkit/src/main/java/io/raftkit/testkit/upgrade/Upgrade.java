@@ -50,9 +50,9 @@ public final class Upgrade {
     }
 
     /**
-     * The upgrade from a version of which only a {@linkplain Application#record sample} is left. The new version starts
-     * on its data, beside a lagging and a new member, and must repeat its results and answers. A sample cannot show
-     * whether the old version reads the new one's snapshots, so no rollback is tested.
+     * The upgrade from a version of which only a sample, the file that {@link Application#record} wrote, is left. The
+     * new version starts on its data, beside a lagging and a new member, and must repeat its results and answers. A
+     * sample cannot show whether the old version reads the new one's snapshots, so no rollback is tested.
      *
      * @throws IOException if the file is missing or damaged
      */
@@ -77,8 +77,8 @@ public final class Upgrade {
     }
 
     /**
-     * Sends the new version's commands only once it is active. By default, they begin with its first node, and the
-     * cluster must refuse those that an old node cannot apply.
+     * Sends the new version's commands only once all members run it and the cluster has activated it. By default, they
+     * begin as soon as one node runs it, and the cluster must refuse those that an old node cannot apply.
      */
     public Upgrade newCommandsAfterwards() {
         sendsEarly = false;

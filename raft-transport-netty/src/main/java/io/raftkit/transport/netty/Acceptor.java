@@ -34,14 +34,17 @@ import java.util.stream.Stream;
 final class Acceptor extends ChannelInitializer<Channel> {
     private static final String TOO_MANY = "refused a connection";
 
-    /** Limits senders that are not members, because this server opens a connection to each. */
+    /** Limits connected servers that {@link Membership} does not know, because this server connects back to each. */
     private static final int MAX_UNKNOWN_SENDERS = 64;
 
     private final TransportContext context;
     private final ChannelGroup channels;
     private final Listener listener;
 
-    /** The senders on connections for messages. {@link #clientAddress} reads them on other threads. */
+    /**
+     * The servers with a connection for messages, not for snapshots. {@link #clientAddress} reads them on other
+     * threads.
+     */
     private final Map<NodeId, Sender> senders = new ConcurrentHashMap<>();
 
     private final Map<NodeId, Sender> bulkSenders = new HashMap<>();
@@ -63,7 +66,7 @@ final class Acceptor extends ChannelInitializer<Channel> {
         /** A server has connected. {@code server} has the listening address that it announced. */
         void connected(Endpoint server);
 
-        /** The connection of a server has closed. */
+        /** A server's connection for messages has closed, and no newer one has replaced it. */
         void disconnected(NodeId server);
     }
 
@@ -119,8 +122,9 @@ final class Acceptor extends ChannelInitializer<Channel> {
 
     /**
      * Selects an incomplete handshake to close, to make room for a new connection from {@code from}. This is the oldest
-     * handshake from that address if the address has reached its limit, or else the oldest from the address with the
-     * most connections. Otherwise, any host could lock members out by opening connections and sending nothing.
+     * handshake from that address if the address has reached its limit, or else the oldest from the address that has
+     * the most connections among those with an incomplete handshake. Otherwise, any host could lock members out by
+     * opening connections and sending nothing.
      */
     private Optional<Channel> longestHandshake(InetAddress from) {
         boolean isOwnLimit = openFrom(from) >= context.options().maxConnectionsPerAddress();
@@ -160,7 +164,7 @@ final class Acceptor extends ChannelInitializer<Channel> {
                 : conflict(hello, membership).<HelloResponse>map(Refused::new).orElse(response);
     }
 
-    /** The reason to refuse a server because of existing connections: a duplicate id, or too many non-members. */
+    /** The reason to refuse a server because of existing connections: a duplicate id, or too many unknown servers. */
     private Optional<String> conflict(Hello hello, Membership membership) {
         NodeId from = hello.from().id();
         Sender present = senders.getOrDefault(from, bulkSenders.get(from));
@@ -219,7 +223,10 @@ final class Acceptor extends ChannelInitializer<Channel> {
         }
     }
 
-    /** Closes connections of servers that belong to another cluster, as a new membership shows. */
+    /**
+     * Closes connections of servers that belong to another cluster, as a new membership shows. Reports the remaining
+     * connections for messages to the listener again.
+     */
     void recheck(Membership membership) {
         Map.copyOf(senders).forEach((from, sender) -> recheck(membership, from, sender));
         Map.copyOf(bulkSenders).forEach((from, sender) -> recheck(membership, from, sender));

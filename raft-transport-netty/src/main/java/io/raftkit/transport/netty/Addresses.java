@@ -40,7 +40,7 @@ final class Addresses {
         announced = address;
     }
 
-    /** Whether the server has announced this address. */
+    /** Whether this is the address that the server named in its last handshake when it connected to this server. */
     boolean isAnnounced(String address) {
         return address.equals(announced);
     }

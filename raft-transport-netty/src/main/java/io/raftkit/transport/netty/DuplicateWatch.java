@@ -25,7 +25,7 @@ final class DuplicateWatch extends ChannelInboundHandlerAdapter {
         this.refused = refused;
     }
 
-    /** Watches the channel of {@code connected}, unless it is watched already. On the event loop. */
+    /** Watches the channel of {@code connected}, unless it is watched already. Call it on the event loop. */
     static void start(TransportContext context, Channel channel, Endpoint connected, Endpoint refused) {
         if (channel.pipeline().get(DuplicateWatch.class) == null) {
             DuplicateWatch watch = new DuplicateWatch(context.log(), connected, refused);

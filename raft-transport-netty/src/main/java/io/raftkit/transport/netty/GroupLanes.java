@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * messages of one group keep their order. Not thread-safe.
  *
  * <p>The next message is the one that would be complete first if all groups sent at the same time, each at the same
- * rate. So a short message does not wait for a long one of each other group.
+ * rate. So a short message does not wait for long messages of all other groups.
  */
 final class GroupLanes {
     private final Map<GroupId, Lane> lanes = new HashMap<>();
@@ -69,7 +69,7 @@ final class GroupLanes {
         return message;
     }
 
-    /** The queued bytes of a group, overhead included. */
+    /** The queued bytes of a group, with {@link SendQueue#OVERHEAD_BYTES} for each message. */
     long bytesOf(GroupId group) {
         Lane lane = lanes.get(group);
         return lane == null ? 0 : lane.bytes;

@@ -38,7 +38,10 @@ record Membership(
     /** The protocol versions that this code speaks. */
     static final Versions VERSIONS = new Versions(1, BULK_CONNECTIONS);
 
-    /** Parses the refusal that a server of another cluster sends. All releases use this text, so it must not change. */
+    /**
+     * Matches the cluster id in the refusal that a server of another cluster sends. All releases use this text, so it
+     * must not change.
+     */
     private static final Pattern OTHER_CLUSTER =
             Pattern.compile(" belongs to cluster (\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12}), not ");
 
@@ -142,7 +145,7 @@ record Membership(
         return Optional.empty();
     }
 
-    /** The cluster of a server that has refused this one because their clusters differ. */
+    /** The cluster id of the refusing server, if it refused because the clusters differ; otherwise empty. */
     static Optional<ClusterId> clusterIn(Refused refusal) {
         return OTHER_CLUSTER
                 .matcher(refusal.reason())

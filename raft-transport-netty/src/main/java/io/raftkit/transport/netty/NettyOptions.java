@@ -95,7 +95,7 @@ public record NettyOptions(
                 "at most " + MAX_CLIENT_ADDRESS + " characters long");
     }
 
-    /** Settings without a client address. */
+    /** Creates settings with an empty {@link #clientAddress()}. */
     public NettyOptions(
             int maxFrameBytes,
             long maxQueuedBytes,

@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A {@link Transport} over TCP. Each server connects to every other member; the package description has the details.
  *
- * <p>Addresses of members are {@code host:port}. Host names are looked up at each attempt to connect. By default it
- * listens on the host of the server's own address, not on all interfaces.
+ * <p>Addresses of members are {@code host:port}. Host names are looked up at each attempt to connect. By default the
+ * transport listens on the host of the server's own address, not on all interfaces.
  *
- * <p>Without {@link NettyOptions#tls} it only uses loopback addresses, unless the options allow
+ * <p>Without {@link NettyOptions#tls} the transport only uses loopback addresses, unless the options allow
  * {@linkplain NettyOptions#plainText plain text} because the network is trusted.
  */
 public final class NettyTransport implements Transport, RiskSource {
@@ -193,7 +193,7 @@ public final class NettyTransport implements Transport, RiskSource {
     }
 
     /**
-     * The port it listens on.
+     * The port on which this transport listens.
      *
      * @throws IllegalStateException if it was not started
      */

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
  * The event loop of a transport. The node can also run on it, so that it handles messages on the thread that receives
  * them.
  *
- * <p>The node's tasks alternate with socket I/O: tasks added during one turn run in the next. Netty would run them at
- * once, so that clients that send without pause could keep the loop from receiving messages.
+ * <p>The node's tasks alternate with socket I/O: a task that another task adds runs only after the sockets were polled.
+ * Netty would run it at once, so that clients that send without pause could keep the loop from receiving messages.
  */
 // A scheduled task is dropped only when the event loop shuts down, and the node is closed then.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -36,7 +36,7 @@ final class NodeLoop implements EventLoop {
     private final io.netty.channel.EventLoop loop;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
-    /** Tasks that have not ended. While there are any, a turn is scheduled. */
+    /** The number of unfinished tasks. While it is positive, {@link #takeTurn} is scheduled or running. */
     private final AtomicInteger pending = new AtomicInteger();
 
     /**

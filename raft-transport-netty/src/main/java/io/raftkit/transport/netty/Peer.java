@@ -40,7 +40,8 @@ final class Peer {
     }
 
     /**
-     * Adopts the address in a new configuration, if it is the same one or the server is connected there already.
+     * Adopts the server's address from a new configuration if it is unchanged, or if the main connection is open and
+     * the server was dialled at that address or has announced it.
      *
      * @return whether the address was adopted; otherwise, this peer must be replaced
      */
@@ -62,7 +63,7 @@ final class Peer {
         return main.isConnected();
     }
 
-    /** Bytes in both queues, overhead included. */
+    /** Bytes in the send queues of both connections, with {@link SendQueue#OVERHEAD_BYTES} for each message. */
     long queuedBytes() {
         return main.queuedBytes() + bulk.queuedBytes();
     }

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  *     └────────────┴──────── failed or refused ───────▲
  * </pre>
  *
- * The connection with a member is kept open. Any other is opened when there is a message to send.
+ * The main connection with a member is kept open. Any other connection is opened when there is a message to send.
  *
  * <p>While there is no connection, messages are dropped: Raft's messages would be out of date by the time it is open.
  * Only pieces of snapshots, on the bulk connection, wait for it.
@@ -136,7 +136,7 @@ final class PeerConnection {
         return connected;
     }
 
-    /** Bytes in the queue, overhead included. */
+    /** Bytes in the send queue, with {@link SendQueue#OVERHEAD_BYTES} for each message. */
     long queuedBytes() {
         return queue.bytes();
     }
@@ -231,12 +231,12 @@ final class PeerConnection {
         }
     }
 
-    /** Whether there is a connection with the server at this address. */
+    /** Whether the connection is open, and the server was dialled at this address or has announced it. */
     boolean isConnectedTo(String peerAddress) {
         return connected && (address.equals(peerAddress) || addresses.isAnnounced(peerAddress));
     }
 
-    /** Tries this address first, because the other server has announced it. */
+    /** Uses the address that the other server has announced for the next attempt, unless a channel is open. */
     void announced(String peerAddress) {
         if (channel == null) {
             address = peerAddress;

@@ -26,8 +26,8 @@ final class Peers implements Acceptor.Listener {
     private final LongAdder dropped = new LongAdder();
 
     /**
-     * Alternative addresses of servers: those that the user gave at the start and, on a host, those of a server for
-     * which the groups have different addresses.
+     * Alternative addresses of servers: those that the user gave at the start and, if several Raft groups share this
+     * transport, the different addresses that they have for one server.
      */
     private Map<NodeId, List<String>> hints = Map.of();
 

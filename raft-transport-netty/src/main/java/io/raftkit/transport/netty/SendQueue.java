@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Messages that wait to be written on one connection, limited by their bytes. Thread-safe.
  *
- * <p>A standalone node's messages keep their order, except that pieces of snapshots come last. On a connection that has
- * carried several groups, the order is:
+ * <p>If only one Raft group uses the connection, messages keep their order, except that pieces of snapshots come last.
+ * On a connection that has carried several groups, the order is:
  *
  * <ol>
  *   <li>{@linkplain EncodedMessage#isUrgent votes, heartbeats and acknowledgements}, as they were offered. They may
  *       overtake entries of their own group, which costs nothing: a heartbeat names only acknowledged entries.
- *   <li>other messages, the groups {@linkplain GroupLanes in turns}. Entries never overtake each other, because a
- *       follower would refuse them.
+ *   <li>other messages, with an equal share of bytes for each group ({@link GroupLanes}). Entries never overtake each
+ *       other, because a follower would refuse them.
  *   <li>pieces of snapshots
  * </ol>
  *
@@ -183,7 +183,7 @@ final class SendQueue {
         return dropped;
     }
 
-    /** The bytes of all queued messages, overhead included. */
+    /** The bytes of all queued messages, with {@link #OVERHEAD_BYTES} for each. */
     synchronized long bytes() {
         return bytes;
     }

@@ -164,7 +164,7 @@ public final class TlsOptions {
     }
 
     /**
-     * Secures the connections of another protocol in the same way, for instance those of clients.
+     * Starts TLS with these options for connections other than those between nodes, for instance those of clients.
      *
      * @param self a DNS name in this side's certificate
      * @param handshakeTimeout the limit for the exchange of certificates

@@ -11,7 +11,7 @@ import io.raftkit.spi.StateMachine;
  * @param request number of the client request that proposed the command, or {@link #TIMER}
  * @param position number of commands that the node's state contains, including this one
  * @param digest hash of all commands up to this one and of their results
- * @param command the command as stored in the log
+ * @param command the command, beginning with the eight bytes of {@code request}
  */
 public record AppliedCommand(
         StateMachine.ApplyContext context,
@@ -20,6 +20,6 @@ public record AppliedCommand(
         long position,
         long digest,
         Bytes command) {
-    /** In place of the number of a request, for the command of a timer. */
+    /** The value of {@link #request} for a command that a timer of the state machine proposed, not a client. */
     public static final long TIMER = -1;
 }

@@ -87,7 +87,10 @@ public final class ClientRequest {
         return outcome;
     }
 
-    /** For a successful request: the number of commands in the state that answered it, including the request itself. */
+    /**
+     * For a successful request: the number of commands in the state that answered it, counting the request itself if it
+     * is a command.
+     */
     public long position() {
         return position;
     }
@@ -102,7 +105,7 @@ public final class ClientRequest {
         whenDone = listener;
     }
 
-    /** Notifies the listener. */
+    /** Passes this request to the listener that {@link #whenDone} has set. */
     public void done() {
         whenDone.accept(this);
     }

@@ -23,9 +23,9 @@ public record DiskContents(Incarnation incarnation, LogImage log, Deque<StoredSn
         this(incarnation, log, snapshots, new Incoming());
     }
 
-    /** A snapshot, its bytes, and the incarnation that stored it. */
+    /** A snapshot, its bytes, and the {@link Incarnation} (identity) of the disk that stored it. */
     public record StoredSnapshot(Snapshot snapshot, Bytes state, Incarnation incarnation) {
-        /** A snapshot without an incarnation. Programs written against earlier versions call this. */
+        /** A snapshot with {@link Incarnation#UNKNOWN}. Programs written against earlier versions call this. */
         public StoredSnapshot(Snapshot snapshot, Bytes state) {
             this(snapshot, state, Incarnation.UNKNOWN);
         }
@@ -38,7 +38,7 @@ public record DiskContents(Incarnation incarnation, LogImage log, Deque<StoredSn
         public Bytes state = Bytes.EMPTY;
     }
 
-    /** Creates an empty disk with a new incarnation. */
+    /** Creates an empty disk with a random {@link Incarnation}, which identifies it. */
     public static DiskContents empty(RandomGenerator random) {
         Incarnation incarnation = new Incarnation(new UUID(random.nextLong(), random.nextLong()));
         return new DiskContents(incarnation, new LogImage(), new ArrayDeque<>());

@@ -21,7 +21,7 @@ public enum FaultKind {
     LATE(false),
     /** An administrator requests a membership change or a transfer of leadership. */
     REQUEST(true),
-    /** A node outside of the cluster starts. */
+    /** A node that is not a member of the cluster starts. */
     POWER(false),
     /** A disk fails to sync, is full, or is corrupted. */
     DISK(true),

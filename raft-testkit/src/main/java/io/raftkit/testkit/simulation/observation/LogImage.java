@@ -41,37 +41,40 @@ public final class LogImage {
         return base;
     }
 
-    /** The id of the last entry, or the base if the log is empty. */
+    /** The id of the last entry, or {@link #base()} if the log is empty. */
     public LogId last() {
         return entries.isEmpty() ? base : entries.get(entries.size() - 1).id();
     }
 
-    /** Whether {@link #idAt} and {@link #hashAt} know this index: it belongs to an entry in the log or to the base. */
+    /** Whether {@link #idAt} and {@link #hashAt} know this index: it is that of an entry or of {@link #base()}. */
     public boolean reaches(long index) {
         return index >= base.index() && index <= last().index();
     }
 
-    /** The prefix hash at {@code index}, which must be {@linkplain #reaches in reach}. */
+    /** The hash of all entries up to {@code index}, for which {@link #reaches} must be true. */
     public long hashAt(long index) {
         return index == base.index() ? baseHash : hashes.get(offset(index));
     }
 
-    /** The entry at {@code index}, which must be after the base. */
+    /** The entry at {@code index}, which must be after {@link #base()}. */
     public LogEntry entry(long index) {
         return entries.get(offset(index));
     }
 
-    /** The id of the entry at {@code index}, which must be {@linkplain #reaches in reach}. */
+    /** The id of the entry at {@code index}, for which {@link #reaches} must be true. */
     public LogId idAt(long index) {
         return index == base.index() ? base : entry(index).id();
     }
 
-    /** The configurations after the base by log index. */
+    /** The configurations in the entries after {@link #base()}, by log index. */
     public NavigableMap<Long, Configuration> configurations() {
         return configurations;
     }
 
-    /** Whether the log contains this entry, or contained it before compaction; only committed entries are compacted. */
+    /**
+     * Whether this entry is in the log, is its {@link #base()}, or has a lower index than that. In the last case the
+     * term is not checked: only committed entries are compacted.
+     */
     boolean covers(LogId id) {
         return id.index() < base.index()
                 || (reaches(id.index()) && idAt(id.index()).equals(id));
@@ -136,7 +139,10 @@ public final class LogImage {
         hashes.subList(0, count).clear();
     }
 
-    /** Returns the entries in {@code (after, upTo]}: at most {@code maxBytes}, but at least one entry. */
+    /**
+     * Returns the entries in {@code (after, upTo]} that fit into {@code maxBytes}; the first one may exceed that.
+     * Returns none if the entry after {@code after} was compacted.
+     */
     public List<LogEntry> read(long after, long upTo, long maxBytes) {
         List<LogEntry> found = new ArrayList<>();
         long bytes = 0;

@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Wraps a durable state machine under test. Stores its own counters with the position of each commit. */
+/**
+ * Wraps a durable state machine under test. Each commit also stores the last applied index, the number of applied
+ * commands and their hash, in front of the bytes that the node passes to {@link #commit}.
+ */
 public final class ObservedDurableStateMachine extends ObservedStateMachine
         implements DurableStateMachine, AutoCloseable {
     private static final int HEADER_BYTES = 3 * Long.BYTES;
@@ -17,10 +20,10 @@ public final class ObservedDurableStateMachine extends ObservedStateMachine
     private final DurableStateMachine machine;
     private final Bytes nodePosition;
 
-    /** The commit that has begun and not finished. */
+    /** The commit of the state to disk that has begun and not finished; null if there is none. */
     private @Nullable Commit pending;
 
-    /** Wraps the state machine of one node, which continues from its last commit. */
+    /** Wraps the state machine of one node, and restores the counters that its last commit to disk has stored. */
     public ObservedDurableStateMachine(
             DurableStateMachine machine, NodeView view, Observer observer, UnaryOperator<Bytes> commonPart) {
         super(machine, view, observer, commonPart);
@@ -59,7 +62,7 @@ public final class ObservedDurableStateMachine extends ObservedStateMachine
         };
     }
 
-    /** Finishes the pending commit while the power fails. */
+    /** Tries to finish a pending commit to disk during a simulated power failure. An exception is only traced. */
     public void finishQuietly() {
         Commit interrupted = pending;
         pending = null;

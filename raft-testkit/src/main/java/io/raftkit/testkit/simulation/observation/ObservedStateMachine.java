@@ -41,7 +41,10 @@ public class ObservedStateMachine implements StateMachine, StateRows, RiskSource
         this(machine, view, observer, UnaryOperator.identity());
     }
 
-    /** Wraps a state machine whose results may differ between nodes, except for their {@code commonPart}. */
+    /**
+     * Wraps a state machine whose results may differ between nodes, except for the part that {@code commonPart}
+     * extracts from a result.
+     */
     public ObservedStateMachine(
             StateMachine machine, NodeView view, Observer observer, UnaryOperator<Bytes> commonPart) {
         this.machine = machine;
@@ -158,10 +161,10 @@ public class ObservedStateMachine implements StateMachine, StateRows, RiskSource
     }
 
     /**
-     * Exposes the state machine under test only if it wraps others itself, because only then can it have schemas for
-     * the node to find. Other state machines stay hidden, and so does a durable one that is run as a state on the heap.
-     * The node would otherwise refuse two setups that simulations accept: one stateless object for all nodes, and a
-     * state on disk that is never committed.
+     * Exposes the state machine under test only if it wraps other state machines itself, because only then can it have
+     * schemas (field names and types) for the node to find. A durable state machine also stays hidden if this wrapper
+     * is not durable. The node would otherwise refuse two setups that simulations accept: one stateless object for all
+     * nodes, and a state on disk that is never committed.
      */
     @Override
     public List<?> wrappedStateMachines() {

@@ -36,16 +36,19 @@ public interface Observer {
     /** The node applied a command. */
     default void applied(NodeView node, AppliedCommand applied) {}
 
-    /** The node restored a snapshot, whose last command has this index and digest. */
+    /**
+     * The node restored a snapshot or reopened its state on disk. {@code index} and {@code digest} are those of the
+     * last {@link AppliedCommand} in that state.
+     */
     default void restored(NodeView node, long index, long digest) {}
 
-    /** The node commits a state on disk that contains the commands up to {@code index}. */
+    /** The node's durable state machine begins to save its state, which has the commands up to {@code index}. */
     default void stateCommitted(NodeView node, long index) {}
 
     /** The cluster informed the node that it is no longer a member. */
     default void removed(NodeView node) {}
 
-    /** The node reported that the checksums of a member differ from those of others. */
+    /** The node reported that a member has diverged: its checksums differ from those of other members. */
     default void replicaDiffers(NodeView node, ReplicaDifference difference) {}
 
     /** The node crashed or stopped. */
@@ -54,22 +57,22 @@ public interface Observer {
     /** The node's disk lost its data. */
     default void wiped(NodeId node) {}
 
-    /** The node is paused until {@code until}. */
+    /** The node is paused until the virtual time {@code until}, in nanoseconds. */
     default void paused(NodeId node, long until) {}
 
-    /** The node's disk hangs until {@code until}. */
+    /** The node's disk hangs until the virtual time {@code until}, in nanoseconds. */
     default void hung(NodeId node, long until) {}
 
     /** A fault is about to be injected. */
     default void faultInjected(InjectedFault fault) {}
 
-    /** All links were restored. */
+    /** All network links that were cut work again. */
     default void linksRestored() {}
 
-    /** All links from and to the node were restored. */
+    /** All cut network links from and to the node work again. */
     default void linksRestored(NodeId node) {}
 
-    /** The fault phase ended. */
+    /** The first phase of the run, in which faults are injected, ended. */
     default void faultsEnded() {}
 
     /** Something happened that belongs into the trace and that no other event implies. */

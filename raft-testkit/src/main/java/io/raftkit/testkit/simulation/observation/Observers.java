@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notifies a list of observers, and keeps the first violation. An observer throws its violation into the code of a
- * node, which may catch it, so a violation must also be recorded here.
+ * Notifies a list of observers, and keeps the first violation. Observers run inside the code of a node, which might
+ * swallow a thrown {@link Violation}, so this class catches and records it.
  */
 public final class Observers implements Observer {
     private static final ClassValue<Set<String>> OVERRIDDEN = new ClassValue<>() {

@@ -5,7 +5,10 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The prefix hash of every entry that any node ever wrote. By Log Matching each entry has exactly one. */
+/**
+ * The prefix hash (the hash of the log up to the entry) of every entry that any node ever wrote. By Log Matching each
+ * entry has exactly one.
+ */
 public final class PrefixHashes {
     private final Map<LogId, Long> hashes = new HashMap<>();
 
@@ -20,7 +23,7 @@ public final class PrefixHashes {
         return known == null || known == hash ? null : known;
     }
 
-    /** Adds the base and the entries of a log that a tool has written. */
+    /** Adds the missing hashes of a log that a disaster recovery has written, from {@link LogImage#base()} on. */
     public void addAll(LogImage log) {
         for (long index = log.base().index(); index <= log.last().index(); index++) {
             hashes.putIfAbsent(log.idAt(index), log.hashAt(index));

@@ -32,7 +32,7 @@ public record ReadLevel(Consistency consistency, long index, long staleNanos) {
         return new ReadLevel(Consistency.boundedStaleness(most), 0, most.toNanos());
     }
 
-    /** The level for {@code consistency}. Unless that is linearizable or by lease, the answer may be of any age. */
+    /** Wraps {@code consistency}. Unless that is {@code LINEARIZABLE} or {@code LEASE}, any state is accepted. */
     public static ReadLevel of(Consistency consistency) {
         boolean isLinearizable = consistency.equals(Consistency.LINEARIZABLE) || consistency.equals(Consistency.LEASE);
         return new ReadLevel(consistency, 0, isLinearizable ? 0 : ANY_AGE);

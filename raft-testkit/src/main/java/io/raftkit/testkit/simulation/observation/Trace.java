@@ -63,7 +63,7 @@ public final class Trace implements Observer {
         note(what);
     }
 
-    /** Adds a line; {@code what} is converted to text only for a report. */
+    /** Adds a line, and drops the oldest if there are too many; {@code what} is converted to text only for a report. */
     private void note(Object what) {
         lines.addLast(new Line(now.getAsLong(), what));
         if (lines.size() > KEPT) {

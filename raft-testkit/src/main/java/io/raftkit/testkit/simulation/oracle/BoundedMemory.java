@@ -71,7 +71,10 @@ final class BoundedMemory implements Observer {
         }
     }
 
-    /** Counts only entries of the leader's own term: earlier leaders accepted the others within their own limits. */
+    /**
+     * Checks the size of the leader's uncommitted commands, if there are several. Counts only those of its own term:
+     * earlier leaders accepted the rest within their own limits.
+     */
     private void uncommitted(NodeView node, NodeStatus leader) {
         long bytes = 0;
         int commands = 0;

@@ -16,8 +16,8 @@ import java.util.Map;
 
 /**
  * A committed entry is durable on a majority of the voters, and the leader's disk counts like any other (diss. 10.2.1).
- * The configuration at the commit decides who votes; a joint configuration needs a majority in both halves. A
- * disk counts only if its incarnation is the one in the configuration.
+ * The configuration at the commit decides who votes; a joint configuration needs a majority in both halves. A disk
+ * counts only if it has the {@link Incarnation} that the configuration names for the member, if it names one.
  */
 final class CommittedIsDurable implements Observer {
     /** The last known state of every disk, including disks that were wiped since. */

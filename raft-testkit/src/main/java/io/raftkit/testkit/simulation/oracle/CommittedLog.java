@@ -50,7 +50,7 @@ public final class CommittedLog implements Observer {
         return at(index).entry;
     }
 
-    /** The prefix hash at {@code index}. */
+    /** The hash of all committed entries up to {@code index}; 0 for index 0. */
     long hashAt(long index) {
         return index == 0 ? 0 : at(index).hash;
     }
@@ -79,9 +79,9 @@ public final class CommittedLog implements Observer {
     }
 
     /**
-     * Checks a starting node only if its commit index exceeds the known one. That happens after a disaster recovery,
-     * which commits the whole log of the surviving node. Other nodes start with entries that were committed before, and
-     * are not checked: their log may differ if a later snapshot is about to replace it.
+     * Checks a starting node only if its commit index exceeds {@link #lastIndex()}. That happens after a disaster
+     * recovery, which commits the whole log of the surviving node. Other nodes start with entries that were committed
+     * before, and are not checked: their log may differ if a later snapshot is about to replace it.
      */
     @Override
     public void started(NodeView node, NodeStatus status) {

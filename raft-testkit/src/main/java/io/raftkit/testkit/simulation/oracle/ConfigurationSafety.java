@@ -12,14 +12,17 @@ import java.util.Objects;
 /**
  * A node uses the last configuration in its log (§6). Any majorities of two consecutive configurations overlap. A
  * leader starts a change only after it has committed the previous one and an entry of its own term. Before that, it may
- * only raise the feature level or the application version.
+ * only raise the feature level (the version of RaftKit's rules) or the application version.
  */
 final class ConfigurationSafety implements Observer {
     private static final String NAME = "Configuration Safety";
 
     private final CommittedLog committedLog;
 
-    /** Caches pairs of configurations that are equal: comparing all members after each event would be slow. */
+    /**
+     * Maps a configuration that a node uses to the logged one that it was found to equal: comparing all members after
+     * each event would be slow.
+     */
     private final IdentityHashMap<Configuration, Configuration> equal = new IdentityHashMap<>();
 
     private long checked;

@@ -6,8 +6,8 @@ import io.raftkit.testkit.simulation.observation.Observer;
 import io.raftkit.testkit.simulation.observation.Violation;
 
 /**
- * No node reports that replicas differ. {@link StateMachineDeterminism} finds different results earlier, so a report
- * means that events differ, or is a false alarm.
+ * No node reports that replicas have diverged. {@link StateMachineDeterminism} finds different results of commands
+ * earlier, so a report means that the state machines published different events, or is a false alarm.
  */
 final class EqualChecksums implements Observer {
     @Override

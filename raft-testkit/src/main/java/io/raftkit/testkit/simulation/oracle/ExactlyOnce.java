@@ -12,8 +12,8 @@ import java.util.Map;
 
 /**
  * A state contains every command of the log once. The commands of a session are applied in the order in which its
- * client proposed them, however often it has sent them. The exception is a prepared command that is applied through its
- * handle: that request has no place in the session's order.
+ * client proposed them, however often it has sent them. The exception is a {@code PreparedCommand} that is applied
+ * through {@code Session.ask}: that request has no sequence number ({@code SessionRequest.UNORDERED}).
  */
 final class ExactlyOnce implements Observer {
     private static final String NAME = "Exactly Once";

@@ -13,10 +13,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Derives from the committed log which commands the state machine must apply (diss. 6.3). A session's command is
  * applied if the session is open, the previous command was applied, and this one was not applied yet. Several requests
- * may carry the same prepared command, which its ticket identifies. Only the first counts: it applies the command,
- * unless it is a {@code Skip} request.
+ * may carry the same {@code PreparedCommand}, which a number, its ticket, identifies. Only the first counts: it applies
+ * the command, unless it is a {@code Skip} request.
  *
- * <p>Like the session table of a node, but without the answers and limits, which no simulation reaches.
+ * <p>Like the session table of a node, but without the cached results, and without its size limits, which no simulation
+ * reaches.
  */
 final class ExpectedCommands {
     private static final class Session {

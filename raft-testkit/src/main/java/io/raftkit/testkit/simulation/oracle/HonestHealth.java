@@ -17,11 +17,11 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * A node that could not serve a write or a linearizable read for a few election timeouts names a cause in its health.
- * No node reports a {@linkplain Reporter#falseRisk false risk}.
+ * A node that could not serve a write or a linearizable read for a few election timeouts reports a
+ * {@code NodeHealth.Cause} other than {@code NONE}. No node reports a {@linkplain Reporter#falseRisk false risk}.
  *
  * <p>Judges by what the simulation knows, not by the requests that happen to be sent: the node lacks a committed entry,
- * its entries are not committed, its disk finishes no write, or none of its messages arrives.
+ * its entries are not committed, its disk finishes no write, or it is not a leader and none of its messages arrives.
  */
 final class HonestHealth implements Observer {
     /**
@@ -32,7 +32,7 @@ final class HonestHealth implements Observer {
 
     private static final long NEVER = Long.MAX_VALUE;
 
-    /** A running node, and since when it has been waiting for each thing. */
+    /** A running node, and since when it has waited for a write, for a commit, or to apply a committed entry. */
     private static final class Watched {
         NodeStatus status;
         long runsSince;
@@ -107,7 +107,7 @@ final class HonestHealth implements Observer {
         heard(from);
     }
 
-    /** A message of a node, or of its host, has arrived. */
+    /** Records that a message from this node, or from the multi-group host that runs it, has reached its receiver. */
     void heard(NodeId from) {
         update(from, each -> each.lastHeard = now.getAsLong());
         checkIfDue();

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /**
  * Checks that nodes stop reporting alerts (risks for which {@code isAlarm} is true) once all faults have ended. The
- * check acts only if a node still reports one, and only after all other events of the run.
+ * check runs last, and prolongs the run only if a node still reports such a risk.
  */
 public final class LastingRisks {
 
@@ -48,7 +48,7 @@ public final class LastingRisks {
         }
     }
 
-    /** Whether a result of {@link #among} may last for {@link #OTHER_CLUSTER_NANOS}. */
+    /** Whether a result of {@link #among} names {@code OTHER_CLUSTER}, which may last {@link #OTHER_CLUSTER_NANOS}. */
     public static boolean isOfOtherCluster(String finding) {
         return finding.contains(Risk.Kind.OTHER_CLUSTER.name());
     }

@@ -18,7 +18,7 @@ import java.util.Objects;
  * <p>The {@linkplain io.raftkit.testkit.simulation.observation.ObservedStateMachine wrapper of the state machine}
  * numbers all commands, so the check needs no search. An answer must come from a state with more commands than every
  * answer that was complete before the call (for a linearizable read: at least as many). A successful command must have
- * the position that its answer names. A refused command must never be applied.
+ * been applied as the n-th command, where n is the number in its answer. A refused command must never be applied.
  */
 final class Linearizability implements Observer {
     private final Map<Long, Long> positions = new HashMap<>();
@@ -62,7 +62,10 @@ final class Linearizability implements Observer {
         }
     }
 
-    /** An expired session may have applied the command before, but never applies it later. */
+    /**
+     * Handles a request with an unknown outcome. If its session has expired, the command may have been applied before,
+     * but must not be applied later. If only its result was lost or too long, it must have been applied.
+     */
     private void undecided(ClientRequest request) {
         floors.remove(request.number());
         if (request.failure() instanceof SessionExpiredException && !positions.containsKey(request.number())) {

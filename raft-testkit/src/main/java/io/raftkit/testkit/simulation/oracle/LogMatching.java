@@ -17,7 +17,7 @@ final class LogMatching implements Observer {
 
     private final PrefixHashes hashes;
 
-    /** Prefix hash of the first entry of each node that has one. */
+    /** For each node that has written the entry with index 1 and term 1, the hash of that entry. */
     private final Map<NodeId, Long> beginnings = new HashMap<>();
 
     /** Adds all entries to {@code hashes}. */
@@ -55,7 +55,10 @@ final class LogMatching implements Observer {
         lost(node);
     }
 
-    /** If no other log contains this first entry, no node depends on it, and a different first entry may replace it. */
+    /**
+     * Records that the node has lost its log. If no other node has written the same entry at index 1, no node depends
+     * on that entry, and a different one with the same index and term may replace it.
+     */
     private void lost(NodeId node) {
         Long lost = beginnings.remove(node);
         if (lost != null && !beginnings.containsValue(lost)) {

@@ -13,7 +13,7 @@ import java.util.Set;
 
 /**
  * A node that lost its disk has forgotten its votes and acknowledgements. It must not vote or start an election until
- * its log contains a configuration with the incarnation of its new disk.
+ * its log or snapshot contains a configuration with the {@link Incarnation} (identity) of its new disk.
  */
 final class NoVoteAfterDataLoss implements Observer {
     private final Set<NodeId> promised = new HashSet<>();

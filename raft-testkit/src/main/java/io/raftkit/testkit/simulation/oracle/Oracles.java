@@ -20,12 +20,12 @@ public final class Oracles {
     /**
      * Creates the oracles of one simulation.
      *
-     * @param hashes prefix hashes, which the log stores share
+     * @param hashes the hash of the log up to each written entry; shared with the log stores
      * @param events returns the number of events so far, which tells whether two observations belong to the same event
      * @param now returns the virtual time in nanoseconds
      * @param config settings of the nodes
      * @param backlog returns the number of waiting tasks and timers of a node
-     * @param nodes returns a node that runs
+     * @param nodes returns the node with an id; empty if it is down
      */
     public Oracles(
             PrefixHashes hashes,
@@ -72,7 +72,10 @@ public final class Oracles {
         return all;
     }
 
-    /** A message between hosts has arrived. In a quiet group, it stands for the messages of the sender's node. */
+    /**
+     * Records that a message from this multi-group host has arrived. It counts as a message from the host's node,
+     * because an idle group relies on the heartbeats between hosts instead of sending its own.
+     */
     public void hostWasHeard(NodeId host) {
         honestHealth.heard(host);
     }

@@ -20,15 +20,13 @@ import java.util.function.LongSupplier;
 final class RemovedNodesDoNotCampaign implements Observer {
     private record Told(long event, long lastConfiguration) {}
 
-    /** The first message from this leader in this term to a node. */
+    /** The event at which a node received the first message from this leader in this term. */
     private record Led(NodeId leader, long term, long event) {}
 
     private final LongSupplier events;
     private final Map<NodeId, Told> told = new HashMap<>();
 
-    /**
-     * The event at which a candidate last requested the vote of a node, until the node restarts or follows a leader.
-     */
+    /** The event at which each node last received a pre-vote request; removed when it restarts or follows a leader. */
     private final Map<NodeId, Long> asked = new HashMap<>();
 
     private final Map<NodeId, Led> led = new HashMap<>();

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * A running node, and the faults that would justify its risks.
+ * A running node, and the faults that would justify the {@link Risk}s that it reports.
  *
  * @param wasDamaged whether data on its disk was ever corrupted
  * @param hasNamesake whether another cluster has had the name of its group

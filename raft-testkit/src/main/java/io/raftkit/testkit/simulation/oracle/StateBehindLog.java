@@ -4,7 +4,7 @@ import io.raftkit.testkit.simulation.observation.NodeView;
 import io.raftkit.testkit.simulation.observation.Observer;
 import io.raftkit.testkit.simulation.observation.Violation;
 
-/** A node never commits a state on disk that is ahead of its own durable log and snapshots. */
+/** A durable state machine never saves a state that is ahead of its node's durable log and snapshots. */
 final class StateBehindLog implements Observer {
     @Override
     public void stateCommitted(NodeView node, long index) {

@@ -16,7 +16,7 @@ final class WeakReads implements Observer {
     private final LongSupplier now;
     private final Map<Long, Long> floors = new HashMap<>();
 
-    /** The highest number of commands in any acknowledged state, by the time of the answer. */
+    /** By virtual time, the highest number of commands in any state that had answered a request until then. */
     private final TreeMap<Long, Long> acknowledged = new TreeMap<>(Map.of(Long.MIN_VALUE, 0L));
 
     /**

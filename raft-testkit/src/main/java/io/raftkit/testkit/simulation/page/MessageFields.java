@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
-/** The fields of messages for the page, under their names in the code. */
+/** The fields of messages for the HTML page of a run, under their names in the code. */
 final class MessageFields {
     private static final int SHOWN = 8;
 
@@ -38,7 +38,9 @@ final class MessageFields {
         return values;
     }
 
-    /** Omits incarnations: they are long, and do not help a reader. */
+    /**
+     * The fields of a message type, except those of type {@link Incarnation}: they are long, and do not help a reader.
+     */
     private static List<RecordComponent> components(Class<? extends Message> kind) {
         List<RecordComponent> components = new ArrayList<>(List.of(kind.getRecordComponents()));
         components.removeIf(component -> component.getType() == Incarnation.class);

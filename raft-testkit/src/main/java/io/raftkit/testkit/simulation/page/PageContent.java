@@ -20,8 +20,8 @@ import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts a recording to the data of the page. Nodes, message types, entries and configurations are stored once in
- * tables; all other data refer to them by index. Times are in microseconds.
+ * Converts a {@link Recording} to the data of a {@link RunPage}. Nodes, message types, entries and configurations are
+ * stored once in tables; all other data refer to them by index. Times are in microseconds.
  */
 final class PageContent {
     private static final List<ServerRole> ROLES = List.of(ServerRole.values());
@@ -163,7 +163,7 @@ final class PageContent {
                 request.position());
     }
 
-    /** The index of a node in its table; -1 for null. */
+    /** The index of a node in {@link #nodes}; -1 for null. */
     private int node(@Nullable NodeId node) {
         return node == null ? -1 : nodes.indexOf(node);
     }
@@ -202,7 +202,7 @@ final class PageContent {
         return "#" + ObservedStateMachine.number(command) + " " + readable(shown) + ellipsis;
     }
 
-    /** Returns text if most characters are printable, otherwise hexadecimal digits. */
+    /** Returns text if at least two thirds of the characters are printable, otherwise hexadecimal digits. */
     private static String readable(Bytes bytes) {
         String text = bytes.toUtf8().replaceAll("[\\p{Cntrl}\ufffd]", "\u00b7");
         if (text.chars().filter(c -> c == '\u00b7').count() <= text.length() / 3) {

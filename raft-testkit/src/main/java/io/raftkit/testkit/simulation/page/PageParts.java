@@ -17,9 +17,10 @@ final class PageParts {
      * Assembles a page from the shared style and drawing code and the page's own resources.
      *
      * @param owner the class relative to which the three resources are found
-     * @param html has a line for {@code style}, and one for {@code script}, as in {@code page.html}
-     * @param css follows {@code base.css}
-     * @param script follows {@code model.js} and {@code canvas.js}, which read the element {@code data}
+     * @param html the template; its comments {@code style} and {@code script} are replaced, as in {@code page.html}
+     * @param css the style sheet that is appended to {@code base.css}
+     * @param script the script that is appended to {@code model.js} and {@code canvas.js}, which read the element
+     *     {@code data}
      */
     static String assemble(Class<?> owner, String html, String css, String script) {
         String page = resource(owner, html);

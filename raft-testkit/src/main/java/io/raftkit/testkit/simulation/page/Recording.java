@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the events of a run for its page. Keeps at least the last half of the configured number of events.
+ * Records the events of a run for a {@link RunPage}. Drops old events, but keeps at least the last {@code limit / 2}.
  *
  * <p>The recording consists of segments. Each starts with the state of all nodes, so that the oldest one can be dropped
  * when the newest is full.
@@ -53,7 +53,7 @@ final class Recording implements Observer, NetworkObserver {
     /**
      * Records a cluster that has not started.
      *
-     * @param limit number of events to keep at most
+     * @param limit the approximate number of events to keep at most
      */
     static Recording of(SimulatedCluster cluster, long limit) {
         Recording recording = new Recording(cluster, limit);
@@ -73,7 +73,7 @@ final class Recording implements Observer, NetworkObserver {
         return previous == null ? List.of(current, rest) : List.of(previous, current, rest);
     }
 
-    /** The time at which the liveness phase started; {@link RecordingSegment#NEVER} if the run ended before. */
+    /** The time at which the injection of faults ended; {@link RecordingSegment#NEVER} if the run ended before. */
     long livenessStart() {
         return livenessStart;
     }
@@ -201,7 +201,7 @@ final class Recording implements Observer, NetworkObserver {
         }
     }
 
-    /** Adds an interval that ended by itself or ends now. */
+    /** Adds a pause or disk hang to {@code segment}, cut off at the current time if it would last longer. */
     private void end(RecordingSegment.Interval interval, RecordingSegment segment) {
         long until = Math.min(interval.until(), now());
         segment.intervals()

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A part of a {@link Recording} that can be displayed without the parts before it. All times are in nanoseconds. */
 final class RecordingSegment {
-    /** The event has not happened. */
+    /** In place of a time: the event has not happened. */
     static final long NEVER = -1;
 
     /** The status of a node, null while it is down, and the last durable index of its log. */

@@ -49,7 +49,7 @@ public final class RunPage {
     /**
      * Prepares the page of a minimised run that has not started.
      *
-     * @param summary how far the run was minimised
+     * @param summary a text for the page that says how far the run was reduced
      */
     public static RunPage ofMinimised(SimulationRun run, Path file, String summary) {
         return new RunPage(run, file, summary);

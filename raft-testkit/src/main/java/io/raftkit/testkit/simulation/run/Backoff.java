@@ -2,7 +2,7 @@ package io.raftkit.testkit.simulation.run;
 
 import io.raftkit.testkit.simulation.observation.ClientRequest;
 
-/** The additional wait of a client, which doubles with each refusal and ends with a success. */
+/** The additional wait of a client, which doubles with each refused request; any other outcome resets it to 0. */
 public final class Backoff {
     private final long timeout;
     private long nanos;
@@ -12,7 +12,7 @@ public final class Backoff {
         this.timeout = timeout;
     }
 
-    /** Takes note of the outcome of a request. */
+    /** Increases the wait if the request was refused ({@code DEFINITELY_NOT}); otherwise resets it to 0. */
     public void answered(ClientRequest request) {
         boolean isRefused = request.outcome() == ClientRequest.Outcome.DEFINITELY_NOT;
         nanos = isRefused ? Math.min(Math.max(2 * nanos, timeout / 4), 2 * timeout) : 0;

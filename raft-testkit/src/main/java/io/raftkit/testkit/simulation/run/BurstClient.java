@@ -8,13 +8,13 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Proposes many commands at once to a leader, whenever the log is behind its {@link Pace}. The nodes batch them, so an
- * entry takes few events to simulate, and faults meet full queues.
+ * Proposes many commands at once to a leader, whenever fewer entries are committed than the {@link Pace} of the run
+ * asks for. The nodes batch them, so an entry takes few events to simulate, and faults meet full queues.
  */
 public final class BurstClient {
     /** A node that considers itself a leader. */
     public interface Leader {
-        /** Sends it a command. */
+        /** Sends a command to this node. */
         void propose(Bytes command, Consumer<ClientRequest> whenDone);
     }
 
@@ -38,7 +38,7 @@ public final class BurstClient {
     private final RandomGenerator random;
     private final long timeout;
 
-    /** The number of the last burst. An earlier one may still wait for a leader that is cut off. */
+    /** The number of the last burst. Requests of earlier bursts may still be open at a leader that is cut off. */
     private long burst;
 
     private long sentAt;
@@ -57,7 +57,7 @@ public final class BurstClient {
         this.timeout = timeout;
     }
 
-    /** Begins to send. */
+    /** Begins to send bursts, unless {@link Pace#nanosPerEntry()} is 0. */
     public void start() {
         if (pace.nanosPerEntry() > 0) {
             poll();

@@ -57,7 +57,7 @@ public final class ClientHistory implements Observer {
     /**
      * Returns all requests so far; open ones have an unknown outcome.
      *
-     * @throws IllegalStateException if the vocabulary could not read an answer
+     * @throws IllegalStateException if {@link Vocabulary#answer} has thrown an exception
      */
     public History history() {
         if (unreadable != null) {
@@ -73,12 +73,15 @@ public final class ClientHistory implements Observer {
         return CommitOrder.of(indices);
     }
 
-    /** Checks the history in the order of the log: bursts have too many concurrent commands for a search. */
+    /**
+     * Checks the history in the order of the log: a {@link BurstClient} sends too many concurrent commands to search
+     * all possible orders.
+     */
     public Verdict check(Model<?> model) {
         return Checker.linearizable(model).following(log()).check(history());
     }
 
-    /** Weak reads are not part of a linearizable history. */
+    /** Records the start of a request. Ignores reads that need not be linearizable. */
     @Override
     public void invoked(ClientRequest request) {
         if (!request.isLinearizable()) {

@@ -15,8 +15,8 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 
 /**
- * The nodes that recover for the liveness phase. The others stay down, paused or isolated. Every possible configuration
- * keeps a majority in the core, so that the cluster must make progress.
+ * The nodes that work again in the {@link LivenessPhase}, after the last fault. The others stay down, paused or
+ * isolated. Every possible configuration keeps a majority in the core, so that the cluster must make progress.
  */
 final class LivenessCore {
     private static final long FOREVER = Long.MAX_VALUE / 4;

@@ -64,7 +64,7 @@ final class LivenessPhase {
         this.random = random;
     }
 
-    /** Checks each requirement in turn. */
+    /** Runs the cluster until it has met each liveness requirement in turn; throws if one is not met in time. */
     void run() {
         startAll();
         waitFor(WAITS_TO_ELECT, "a leader that all voters follow", this::hasLeader);
@@ -116,7 +116,10 @@ final class LivenessPhase {
         }
     }
 
-    /** Whether all intact members are healthy. Ignores diverged replicas, which another oracle reports. */
+    /**
+     * Whether all running members that have kept their disks, and are not left broken, are healthy. Ignores diverged
+     * replicas, which another oracle reports.
+     */
     private boolean areHealthy() {
         return intactMembers().stream()
                 .flatMap(node -> node.raft().stream())
@@ -163,8 +166,8 @@ final class LivenessPhase {
     }
 
     /**
-     * Starts all nodes of the core that ever ran or may be members. Newcomers that wait for a lost node restart with a
-     * current list of members.
+     * Starts all nodes of the {@link LivenessCore} that ever ran or may be members. Nodes that still wait to join a
+     * cluster ({@code NEWCOMER}) restart with a current list of members, because they may wait for a lost node.
      */
     private void startAll() {
         List<Configuration> possible = cluster.faultBudget().possibleConfigurations();
@@ -208,15 +211,15 @@ final class LivenessPhase {
         fail(what);
     }
 
-    /** The number of entries that all nodes of the core together have not applied yet. */
+    /** The number of committed entries not applied yet, summed over the running {@link #intactMembers()}. */
     private long entriesBehind() {
         long last = cluster.oracles().committedLog().lastIndex();
         return statuses().stream().mapToLong(each -> last - each.lastApplied()).sum();
     }
 
     /**
-     * The bytes of snapshots received so far. They count as progress, because the transfer of a large snapshot can take
-     * many election timeouts, during which the receiver applies nothing.
+     * The bytes received so far of snapshots that are being transferred. They count as progress, because the transfer
+     * of a large snapshot can take many election timeouts, during which the receiver applies nothing.
      */
     private long snapshotBytesReceived() {
         return intactMembers().stream()
@@ -311,14 +314,14 @@ final class LivenessPhase {
     }
 
     /**
-     * Whether the configuration names no incarnation for the member. This remains so if a node that already has data
-     * was added without the incarnation of its disk; the leader never promotes such a learner.
+     * Whether the configuration names no {@link Incarnation} (disk identity) for the member. This remains so if a node
+     * that already has data was added without the incarnation of its disk; the leader never promotes such a learner.
      */
     private static boolean isWithoutIncarnation(Member member) {
         return member.incarnation().equals(Incarnation.UNKNOWN);
     }
 
-    /** Whether the leader has the highest priority among the voters. */
+    /** Whether there is a leader, and no voter that is working and has kept its disk has a higher priority. */
     private boolean isPreferred() {
         int leads = members().member(leader().id()).map(Member::priority).orElse(-1);
         return hasLeader()
@@ -328,8 +331,8 @@ final class LivenessPhase {
     }
 
     /**
-     * Checks that no node starts an election without a reason; removed nodes and nodes without data must not do so
-     * either.
+     * Checks that no working member moves to a later term while no fault occurs. Not even a removed node or a node that
+     * has lost its data may cause that.
      */
     private void leadershipStaysStable() {
         long term = leader().status().map(NodeStatus::term).orElse(0L);

@@ -6,15 +6,16 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * The rhythm of a fault phase, and how fast the log grows in it. Periods with faults alternate with calm ones: under
- * constant faults, a cluster has a leader so rarely that the faults meet only short logs and idle nodes.
+ * When faults occur during the fault phase of a run, and how fast the log grows in that phase. Periods with faults
+ * alternate with calm ones: under constant faults, a cluster has a leader so rarely that the faults meet only short
+ * logs and idle nodes.
  *
  * @param faultNanos length of a period with faults
  * @param calmNanos length of a period without new faults, on a good network and fast disks; 0 for none
  * @param nanosPerEntry a {@link BurstClient} tries to have one entry committed in this time; 0 for no such client
  */
 public record Pace(long faultNanos, long calmNanos, long nanosPerEntry) {
-    /** No calm periods, and no bursts. */
+    /** No periods without faults, and no {@link BurstClient}. */
     public static final Pace NONE = new Pace(0, 0, 0);
 
     private static final int CALM_TIMEOUTS = 5;

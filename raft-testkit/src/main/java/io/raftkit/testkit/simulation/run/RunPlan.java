@@ -25,11 +25,11 @@ import java.util.random.RandomGenerator;
  * @param leaseReads share of reads with lease consistency, if the cluster has a lease
  * @param clients number of clients, each with one request at a time
  * @param thinkNanos mean time between an answer and the next request of a client
- * @param durationNanos duration of the fault phase, without the addition of {@code stateTriggered}
- * @param stateTriggered faults at critical events
+ * @param durationNanos duration of the fault phase, without the {@code extraNanos()} of {@code stateTriggered}
+ * @param stateTriggered faults that are triggered by events in the cluster, not by time
  * @param hardware faults of disks, clocks and links
  * @param sessions the clients that have sessions
- * @param pace calm periods, and bursts of commands
+ * @param pace periods without faults, and bursts of commands
  */
 public record RunPlan(
         ClusterSettings settings,
@@ -86,7 +86,10 @@ public record RunPlan(
                 .build();
     }
 
-    /** Draws from a separate stream, so that these parameters do not change the ones drawn before. */
+    /**
+     * Returns a copy with drawn values for the remaining parameters, such as membership changes and sessions. They come
+     * from a separate random stream, so that they do not change the parameters drawn before.
+     */
     private RunPlan with(SplittableRandom random) {
         long timeout = settings.electionTimeout();
         MembershipChurn.Plan plan = MembershipChurn.Plan.draw(random, timeout);

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client with a session and several concurrent commands. The session runs in the process of a node or in a separate
- * process. It expires if that process is silent for too long. The client opens a new session then, or when the node
+ * process. It expires if that process sends nothing for too long. The client opens a new session then, or when the node
  * crashes.
  */
 final class SessionClient {
@@ -152,7 +152,10 @@ final class SessionClient {
         }
     }
 
-    /** Sends a command in one of the ways that give it a handle. */
+    /**
+     * Proposes a command in a random way: with a timeout, with a later cancellation, or as a {@link PreparedCommand},
+     * which may never be sent. Resolves an undecided outcome with {@code Session.ask}.
+     */
     private CompletableFuture<Bytes> withHandle(Session opened, Bytes command) {
         int way = random.nextInt(mayPrepare() ? 8 : 4);
         if (way < 3) {
@@ -166,7 +169,7 @@ final class SessionClient {
         return switch (way) {
             case 4 -> decided(prepared.propose(callTimeout));
             case 5 -> decided(Session.ask(process, handle, callTimeout));
-            case 6 -> { // as if its caller had crashed, and asked while the session still sends it
+            case 6 -> { // as if the caller had crashed, and asked for the outcome while the command is still in flight
                 var unused = prepared.propose();
                 yield decided(Session.ask(process, handle, callTimeout));
             }
@@ -179,7 +182,10 @@ final class SessionClient {
         return committed != null && committed.getValue().levels().features() >= Levels.REVISED_RULES;
     }
 
-    /** A command whose cancellation succeeds counts as refused: it must never be applied. */
+    /**
+     * Tries to cancel {@code answer} after a random delay. A command whose cancellation succeeds counts as refused: it
+     * must never be applied.
+     */
     private CompletableFuture<Bytes> cancelledLater(CompletableFuture<Bytes> answer) {
         cluster.time()
                 .schedule(
@@ -203,7 +209,7 @@ final class SessionClient {
             if (cause instanceof UndecidedException undecided) {
                 Duration longer = waited.multipliedBy(2);
                 Bytes handle = undecided.handle();
-                // The session may get the answer, and acknowledge it, before the handle is used.
+                // With a delay, the session may get and acknowledge the result before Session.ask asks for it.
                 long delay = random.nextBoolean() ? 0 : random.nextLong(callTimeout.toNanos());
                 cluster.time()
                         .schedule(delay, process, () -> decide(outcome, Session.ask(process, handle, longer), longer));

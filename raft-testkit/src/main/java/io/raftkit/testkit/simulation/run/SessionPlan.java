@@ -7,8 +7,9 @@ import java.util.random.RandomGenerator;
  * How the clients of a run use sessions.
  *
  * @param share the share of clients that have a session
- * @param silenceNanos mean time until such a client falls silent, perhaps until its session expires; 0 for never
- * @param upgradeNanos mean time until a node is upgraded to the newest feature level; 0 if all have it from the start
+ * @param silenceNanos mean time until such a client pauses, perhaps until its session expires; 0 for never
+ * @param upgradeNanos mean time until a node is upgraded to the newest feature level (the version of RaftKit's own
+ *     rules); 0 if all nodes support it from the start
  */
 public record SessionPlan(double share, long silenceNanos, long upgradeNanos) {
     private static final long SECOND = 1_000_000_000;
@@ -16,7 +17,7 @@ public record SessionPlan(double share, long silenceNanos, long upgradeNanos) {
     /** No client has a session. */
     public static final SessionPlan NONE = new SessionPlan(0, 0, 0);
 
-    /** Replaces the share of clients. */
+    /** Returns a copy with another share of clients that have a session. */
     SessionPlan of(double otherShare) {
         return new SessionPlan(otherShare, silenceNanos, upgradeNanos);
     }

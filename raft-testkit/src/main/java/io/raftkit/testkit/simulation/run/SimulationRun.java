@@ -43,7 +43,7 @@ public final class SimulationRun {
      * Prepares a run of a cluster that has not started. Each constructor called here draws from its own random stream,
      * and observers are notified in the order in which they are added: another order gives other runs for all seeds.
      *
-     * @param expectation of the clients' history; null if the history is not needed
+     * @param expectation how to record and check the clients' history; null if the history is not needed
      */
     public SimulationRun(
             SimulatedCluster cluster, RunPlan plan, SplittableRandom random, @Nullable HistoryExpectation expectation) {
@@ -118,7 +118,7 @@ public final class SimulationRun {
         checkHistory();
     }
 
-    /** Runs up to this virtual time; a run that has reached the liveness phase by then runs to its end. */
+    /** Runs up to this virtual time; if that is after {@link #faultPhaseEnd()}, runs both phases to their end. */
     public void runAtMost(long nanos) {
         cluster.start();
         cluster.run(Math.min(nanos, faultPhaseEnd()), () -> requireProgress(cluster));

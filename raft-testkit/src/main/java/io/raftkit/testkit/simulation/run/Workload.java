@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Clients that send commands and queries to running nodes: some by a session, the others one request at a time. Unless
- * there are none, a {@link BurstClient} joins them.
+ * Clients that send commands and queries to running nodes: some by a session, the others one request at a time. If
+ * there is at least one client, a {@link BurstClient} also runs.
  */
 final class Workload {
     private final SimulatedCluster cluster;
@@ -71,8 +71,9 @@ final class Workload {
     }
 
     /**
-     * The mean time between two requests of a client. It is at least half an election timeout in calm periods and while
-     * the log is ahead of its {@link Pace}: more requests would then slow the run and rarely find a bug.
+     * The mean time between two requests of a client. It is at least half an election timeout in periods without
+     * faults, and while more entries are committed than the {@link Pace} asks for: more requests would then slow the
+     * run and rarely find a bug.
      */
     static long thinkNanos(SimulatedCluster cluster, RunPlan plan) {
         boolean isAhead = plan.pace()
@@ -144,7 +145,7 @@ final class Workload {
                 .isPresent();
     }
 
-    /** The leader that a node names, if that is up; otherwise the node. */
+    /** The node that {@code node} considers the leader, if that one is up; otherwise {@code node} itself. */
     private SimulatedNode redirected(SimulatedNode node) {
         return node.status()
                 .map(NodeStatus::leader)

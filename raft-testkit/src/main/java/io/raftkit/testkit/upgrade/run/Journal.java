@@ -30,7 +30,7 @@ public final class Journal {
     /**
      * A command that a node has applied.
      *
-     * @param outputs the result, and then the events
+     * @param outputs the compared part of the result, and then the events that the command published
      */
     public record Effect(String node, long index, int versionInForce, Bytes command, List<Bytes> outputs) {}
 
@@ -64,12 +64,12 @@ public final class Journal {
         return List.copyOf(answers.values());
     }
 
-    /** The old version's next timer after each command, in log order. */
+    /** What the old version's {@code nextTimer()} returned after each command, in log order. */
     List<NextTimer> timers() {
         return List.copyOf(oldTimers.values());
     }
 
-    /** The last entry that has reached a state machine. */
+    /** The index of the last entry that has reached the state machine of any node. */
     long lastIndex() {
         return lastIndex;
     }

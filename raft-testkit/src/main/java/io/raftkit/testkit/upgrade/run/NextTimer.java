@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record NextTimer(String node, long index, @Nullable TimedCommand<Bytes> timer) {
     /**
-     * Whether the new version keeps this timer. It may add timers, so its earliest timer may also be one with another
-     * command that is due no later.
+     * Whether the new version, whose earliest timer is {@code upgraded}, keeps this timer of the old one. It may add
+     * timers, so its earliest timer may also be one with another command that is due no later.
      */
     boolean isKeptBy(NextTimer upgraded) {
         TimedCommand<Bytes> other = upgraded.timer;

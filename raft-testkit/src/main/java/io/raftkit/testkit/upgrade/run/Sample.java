@@ -45,7 +45,7 @@ public record Sample(
         List<NextTimer> timers) {
     private static final String HEADING = "RaftKit upgrade sample 1";
 
-    /** Reads the stores of a stopped node. */
+    /** Creates a sample from the journal, and from the log and last snapshot of the stopped node {@code n1}. */
     static Sample of(int version, Servers servers, Journal journal) {
         try (MemoryLogStore log = servers.log(Servers.FOUNDERS.get(0))) {
             long lastIndex = open(servers, Servers.FOUNDERS.get(0)).lastIndex();
@@ -70,7 +70,10 @@ public record Sample(
                         GroupId.DEFAULT, id, servers.loops().open("disk")));
     }
 
-    /** Fills the empty stores of all founders, and an empty journal. */
+    /**
+     * Writes the recorded log, and the snapshot if {@code hasSnapshot}, to the empty stores of the initial members.
+     * Adds the recorded results, answers and timers to the empty {@code journal}.
+     */
     void fill(Servers servers, Journal journal, boolean hasSnapshot) {
         LogEntry last = log.get(log.size() - 1);
         for (NodeId id : Servers.FOUNDERS) {
@@ -106,7 +109,7 @@ public record Sample(
                 random -> answers.get(random.nextInt(answers.size())).query());
     }
 
-    /** Creates the file. */
+    /** Writes this sample to a new file; fails if the file exists. */
     public void writeTo(Path file) throws IOException {
         List<String> lines = new ArrayList<>(List.of(HEADING, line("version", version)));
         log.forEach(entry -> lines.add(line("entry", entry.record())));

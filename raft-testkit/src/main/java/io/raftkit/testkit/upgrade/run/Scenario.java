@@ -10,8 +10,8 @@ public enum Scenario {
     NEW_MEMBER,
     /** All nodes stop, and start with the new version. */
     FULL_RESTART,
-    /** Two nodes of three are upgraded, and go back. */
+    /** Two nodes of three are upgraded, and then downgraded to the old version. */
     ROLLBACK,
-    /** All nodes are upgraded with {@code holdVersion}, and go back. */
+    /** All nodes are upgraded with {@code holdVersion}, which keeps the new version inactive, and then downgraded. */
     HELD_ROLLBACK
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A node from one start to its end. */
 final class Server {
-    /** The application that a node runs. */
+    /** The application version that a node runs; {@code isHeld} is the value for {@code holdVersion}. */
     record Deployment(Version version, boolean isNew, boolean isHeld) {
         @Override
         public String toString() {
@@ -77,7 +77,9 @@ final class Server {
         }
     }
 
-    /** Whether the node's application version and schemas are the active ones of the cluster. */
+    /**
+     * Whether the node's application version is the cluster's active one, and it reports no risk {@code VERSION_HELD}.
+     */
     boolean isInForce() {
         return node.status().configuration().levels().application()
                         == deployment.version().number()

@@ -54,14 +54,14 @@ final class Servers implements AutoCloseable {
     private final MemoryNetwork network;
 
     /**
-     * Whether nodes save a checkpoint when they stop. In a run without snapshots they do not, so that they replay the
-     * log as after a crash, and the results of that replay are compared.
+     * Whether nodes save a checkpoint, a copy of their state, when they stop cleanly. In a run without snapshots they
+     * do not, so that they replay the log as after a crash, and the results of that replay are compared.
      */
     private final boolean savesCheckpoints;
 
     private boolean isCrashing;
 
-    /** Event loops that tell a closing node whether to imitate a crash, in which case it saves no checkpoint. */
+    /** Event loops that tell a closing node whether to imitate a crash, in which case it saves no copy of its state. */
     private final class CrashingLoops implements SkippingLoops {
         private final VirtualLoops loops = loops();
 
@@ -100,8 +100,8 @@ final class Servers implements AutoCloseable {
     }
 
     /**
-     * The log store of a node. Its incarnation is derived from the id. Ids, addresses and incarnations must not change,
-     * because recorded samples contain them.
+     * The log store of a node. Its {@link Incarnation} (identity) is derived from the id. Ids, addresses and
+     * incarnations must not change, because recorded samples contain them.
      */
     MemoryLogStore log(NodeId id) {
         return logs.computeIfAbsent(
@@ -121,7 +121,7 @@ final class Servers implements AutoCloseable {
         return List.copyOf(running.values());
     }
 
-    /** The last deployment of each node, also of those that are down. */
+    /** The version that each node was last started with, also for nodes that are down. */
     Map<NodeId, Deployment> deployed() {
         return new TreeMap<>(deployed);
     }
@@ -162,7 +162,7 @@ final class Servers implements AutoCloseable {
         Optional.ofNullable(running.remove(id)).ifPresent(Server::close);
     }
 
-    /** Ends a node without a checkpoint. */
+    /** Ends a node as if it had crashed: it saves no copy of its state, as it may at a clean stop. */
     void crash(NodeId id) {
         isCrashing = true;
         stop(id);
@@ -181,7 +181,7 @@ final class Servers implements AutoCloseable {
         }
     }
 
-    /** Lets time pass until the condition holds, and returns whether it does. */
+    /** Lets time pass until the condition holds, at most {@link #MAX_WAIT}, and returns whether it does. */
     boolean reach(BooleanSupplier condition) {
         long end = time.now() + MAX_WAIT.toNanos();
         do {
@@ -210,7 +210,7 @@ final class Servers implements AutoCloseable {
                 .map(failure -> failure instanceof CompletionException ? failure.getCause() : failure);
     }
 
-    /** Waits until all running nodes are ready voters, and have applied the same, whole log. */
+    /** Waits until all running nodes are voters, report that they are ready, and have applied the same, whole log. */
     void settle() {
         await("all nodes to apply the log", () -> {
             long last = running.values().stream()
@@ -224,7 +224,7 @@ final class Servers implements AutoCloseable {
         });
     }
 
-    /** A line for each running node. */
+    /** For failure messages: a line for each running node with its progress, health and reported risks. */
     String problems() {
         return running.values().stream()
                 .map(server -> "\n  %s has applied %d of %d entries. %s %s"

@@ -18,7 +18,9 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Plays one scenario. Commands flow during each step, and the replicas are compared after it. */
+/**
+ * Runs one upgrade {@link Scenario}. Clients send commands during each step, and the replicas are compared after it.
+ */
 public final class UpgradeRun {
     private static final List<NodeId> MAJORITY = FOUNDERS.subList(0, 2);
     private static final NodeId LAST = FOUNDERS.get(2);
@@ -69,20 +71,26 @@ public final class UpgradeRun {
         }
     }
 
-    /** Plays a scenario, and throws an {@link AssertionError} if it does harm. */
+    /**
+     * Plays a scenario, and throws an {@link AssertionError} for any failure but a {@link Refusal} of the upgrade,
+     * which is returned in the result.
+     */
     public static Ending play(Scenario scenario, Version before, Version after, Conditions conditions) {
         String name = scenario.name().toLowerCase(Locale.ROOT).replace('_', ' ');
         UpgradeRun run = new UpgradeRun(name, before, after, conditions);
         return run.attempt(() -> run.follow(scenario), run::retreat);
     }
 
-    /** Starts a version on recorded data, and throws an {@link AssertionError} if that does harm. */
+    /**
+     * Starts a version on recorded data, and throws an {@link AssertionError} for any failure but a {@link Refusal} of
+     * the upgrade, which is returned in the result.
+     */
     public static Ending play(Sample sample, Version after, Conditions conditions) {
         UpgradeRun run = new UpgradeRun("upgrade from the sample", sample.clients(), after, conditions);
         return run.attempt(() -> run.resume(sample), () -> {});
     }
 
-    /** Runs one version, with a snapshot in the middle of its log. */
+    /** Runs a cluster of one version, takes a snapshot in the middle of its log, and returns the recording. */
     public static Sample record(Version version) {
         UpgradeRun run = new UpgradeRun(
                 "recording",
@@ -162,7 +170,7 @@ public final class UpgradeRun {
     private void begin(boolean takesSnapshot) {
         FOUNDERS.forEach(id -> start(id, before));
         servers.settle();
-        // Let the nodes declare their version, and take the resulting snapshot, before the first command.
+        // Before the first command, let the nodes announce their application version and take the resulting snapshot.
         servers.pass(DECLARING);
         requireServed(before);
         if (takesSnapshot) {
@@ -266,14 +274,18 @@ public final class UpgradeRun {
         steps.add("take snapshots");
         for (Server server : servers.running()) {
             servers.failureOf("a snapshot at " + server, server.node().snapshot())
-                    // A version that drops a field of the state takes no snapshots until it is active.
+                    // A version that drops a field of the state takes no snapshots until the upgrade is complete.
                     .filter(cause -> isUpgraded || !cause.toString().contains("Snapshots and backups resume"))
                     .ifPresent(cause -> server.deployment().fail(server + " cannot take a snapshot", cause));
         }
         compare();
     }
 
-    /** Sends commands of both versions to any node, and does not wait: some are refused or lost. */
+    /**
+     * Sends commands to random nodes without waiting for results: some are refused or lost. They are the old version's
+     * until the upgrade is complete, mixed with the new version's if {@code sendsEarly} is set and a node runs it.
+     * Injects faults if {@code hasFaults} is set.
+     */
     private void flow(int commands) {
         List<Server> up = servers.running();
         boolean hasNewClients = conditions.sendsEarly()
@@ -308,7 +320,10 @@ public final class UpgradeRun {
         }
     }
 
-    /** While all nodes run one version, they must apply each of its valid commands. */
+    /**
+     * Sends commands of the version that all nodes run, and then compares the replicas. Fails if a node rejects a valid
+     * command as invalid, or if no command is applied.
+     */
     private void requireServed(Deployment client) {
         steps.add("send commands of the " + client);
         int applied = 0;

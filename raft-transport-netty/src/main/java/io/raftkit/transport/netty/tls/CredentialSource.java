@@ -6,7 +6,10 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.Optional;
 
-/** Where {@link ReloadingCertificates} reads from. {@code toString} names the place for messages, without secrets. */
+/**
+ * Supplies the key and certificates for {@link ReloadingCertificates}. {@code toString} describes the source for log
+ * and error messages, without secrets.
+ */
 public sealed interface CredentialSource permits PemFiles, Pkcs12File, ManagerFactories, WithClientAuthorities {
     /**
      * Reads the current credentials. Of several keys, it takes the one for {@code self}.

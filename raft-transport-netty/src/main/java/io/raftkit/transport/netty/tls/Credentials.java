@@ -31,7 +31,7 @@ import javax.net.ssl.X509TrustManager;
  * @param key the private key of the first certificate
  * @param trust decides whose certificates are accepted
  * @param authorities the certificates that {@code trust} had when it was read, to notice a change
- * @param ofClients further authorities, for accepted connections only
+ * @param ofClients further authorities, which are trusted only for the certificates of connecting clients
  */
 public record Credentials(
         List<X509Certificate> chain,

@@ -30,7 +30,10 @@ public record ManagerFactories(Supplier<KeyManagerFactory> keys, Supplier<TrustM
         return credentials(self, keys.get(), trust.get());
     }
 
-    /** The key whose certificate names {@code self} and expires last; any key, if none does. */
+    /**
+     * Credentials with the key that expires last among those whose certificate names {@code self}, or among all keys if
+     * no certificate names it.
+     */
     static Credentials credentials(NodeId self, KeyManagerFactory keys, TrustManagerFactory trust)
             throws GeneralSecurityException {
         X509KeyManager manager = Credentials.first(X509KeyManager.class, keys.getKeyManagers());

@@ -17,7 +17,7 @@ import javax.net.ssl.X509TrustManager;
  *
  * @param accepting for connections that this server accepts
  * @param dialling for connections that it opens
- * @param trust decides whose certificates are those of servers
+ * @param trust decides whether a server's certificate is trusted
  */
 public record TlsContexts(SslContext accepting, SslContext dialling, X509TrustManager trust) {
     private static final String[] VERSIONS = {"TLSv1.3"};
@@ -75,7 +75,7 @@ public record TlsContexts(SslContext accepting, SslContext dialling, X509TrustMa
         try {
             return client.endpointIdentificationAlgorithm(null);
         } catch (NoSuchMethodError e) {
-            return client; // older versions of 4.1 never check the host
+            return client; // older versions of Netty 4.1 never check the host
         }
     }
 }

@@ -21,9 +21,9 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the {@link SslHandler}, and delays {@code channelActive} until the TLS handshake is complete: for the
- * handlers after it, the connection opens when both sides have presented certificates. Reports the first failure of TLS
- * as an {@link InsecureConnectionException}, and no others.
+ * Comes after the {@link SslHandler} in the pipeline, and delays {@code channelActive} until the TLS handshake is
+ * complete: for the handlers after it, the connection opens when both sides have presented certificates. Reports the
+ * first failure of TLS as an {@link InsecureConnectionException}, and ignores later ones.
  *
  * <p>Closes the connection when a certificate of the other side expires. TLS itself checks certificates only when a
  * session begins, but not when a later connection resumes it.

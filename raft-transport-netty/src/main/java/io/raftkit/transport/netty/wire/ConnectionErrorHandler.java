@@ -24,7 +24,7 @@ public final class ConnectionErrorHandler extends ChannelInboundHandlerAdapter {
         this.log = log;
     }
 
-    /** Treats the other side as a known server from now on. */
+    /** From now on, each protocol violation is logged; during the handshake, repeats from one host are suppressed. */
     public void handshakeComplete() {
         isHandshakeComplete = true;
     }

@@ -19,7 +19,7 @@ public final class FrameWriter {
     /** Bytes of the length that precedes the content. */
     public static final int LENGTH_BYTES = 4;
 
-    /** More than a connection takes from its queue at a time, so that only long messages are split. */
+    /** The size of a buffer. It exceeds a usual batch from the send queue, so that only long messages are split. */
     static final int BUFFER_BYTES = 128 << 10;
 
     private static final ByteBuffer FULL = ByteBuffer.allocate(0);

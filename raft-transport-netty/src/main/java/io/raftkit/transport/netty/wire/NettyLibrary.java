@@ -17,7 +17,8 @@ public final class NettyLibrary {
      * thread-local on each thread that does so, which would keep the application's class loader alive for as long as
      * the caller's thread lives. Removing it afterwards would also remove the values of the application's own Netty.
      *
-     * @throws TransportException if a library does not fit; and whatever {@code work} throws
+     * @throws TransportException if the version of a library on the class path is incompatible; and whatever
+     *     {@code work} throws
      */
     public static <T> T setUp(Supplier<T> work) {
         try {

@@ -70,12 +70,12 @@ public record Sockets(
         }
     }
 
-    /** One loop, which spins before it parks. Throws a {@link LinkageError} if epoll is not available. */
+    /** One epoll event loop, which spins before it parks. Throws a {@link LinkageError} if epoll is not available. */
     public static Sockets epoll(ThreadFactory thread) {
         return OfEpoll.open(1, thread, SpinningSelectStrategy::new);
     }
 
-    /** One loop. Throws a {@link LinkageError} if io_uring is not available. */
+    /** One io_uring event loop. Throws a {@link LinkageError} if io_uring is not available. */
     public static Sockets ioUring(ThreadFactory thread) {
         return OfIoUring.open(thread);
     }

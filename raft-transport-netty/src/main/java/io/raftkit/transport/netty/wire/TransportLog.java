@@ -40,7 +40,7 @@ public final class TransportLog implements RiskSource {
     /** A logged problem. */
     private record Problem(String reason, long loggedAt) {}
 
-    /** The last log of each problem, by subject. */
+    /** By subject, the reason and time of the last warning from {@link #warnOnce}. */
     private final Map<String, Problem> problems = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1;
 
@@ -55,12 +55,14 @@ public final class TransportLog implements RiskSource {
         this(server, LOG::warn);
     }
 
-    /** A log that sends warnings elsewhere. */
+    /** A log that passes warnings to {@code warnings} instead of the logger. */
     public TransportLog(String server, Consumer<String> warnings) {
         this(server, warnings, System::nanoTime);
     }
 
-    /** A log that sends warnings elsewhere and reads another clock. */
+    /**
+     * A log that passes warnings to {@code warnings} instead of the logger, and reads the time from {@code nanoTime}.
+     */
     public TransportLog(String server, Consumer<String> warnings, LongSupplier nanoTime) {
         this(server, warnings, nanoTime, cause -> {});
     }
@@ -73,7 +75,9 @@ public final class TransportLog implements RiskSource {
         this.nanoTime = nanoTime;
     }
 
-    /** A log that also tells {@code onLinkageError} of errors that would recur on every connection. */
+    /**
+     * A log that also tells {@code onLinkageError} of each {@link LinkageError}, which would recur on every connection.
+     */
     public static TransportLog reportingLinkageErrors(String server, Consumer<Throwable> onLinkageError) {
         return new TransportLog(server, LOG::warn, System::nanoTime, onLinkageError);
     }
