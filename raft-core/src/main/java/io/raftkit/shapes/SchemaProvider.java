@@ -4,9 +4,9 @@ import java.util.Optional;
 
 /** A state machine, possibly inside wrappers, that can report its schemas. The node reads them at startup. */
 public interface SchemaProvider {
-    /** The type of commands; empty if their codec cannot describe itself. */
+    /** The schema of the commands; empty if their codec cannot describe itself. */
     Optional<Described> commandType();
 
-    /** The type of the state; empty unless the application uses a {@code DeclaredStateMachine}. */
+    /** The schema of the state; empty unless the application uses a {@code DeclaredStateMachine}. */
     Optional<Described> stateType();
 }

@@ -69,7 +69,7 @@ public record SnapshotScope(int versionInForce, int ownVersion, Map<Described, B
         return in(this, work);
     }
 
-    /** Runs work that does not belong to this thread's snapshot. */
+    /** Runs work without a scope, so that {@link #current} returns null meanwhile. */
     public static <T, E extends Exception> T outside(Work<T, E> work) throws E {
         return in(null, work);
     }

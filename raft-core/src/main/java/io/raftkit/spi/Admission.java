@@ -12,7 +12,7 @@ import java.util.Optional;
  * called by any thread and must not block.
  */
 public interface Admission {
-    /** Admits every server that the transport lets connect: with TLS, each that has a certificate for its id. */
+    /** Admits every server that the transport lets connect: with TLS, each server with a certificate for its id. */
     Admission ANY = (applicant, proof) -> Optional.empty();
 
     /**
@@ -20,7 +20,7 @@ public interface Admission {
      *
      * @param applicant the server; the transport has checked its id, as far as it can
      * @param proof the bytes that the server has sent to show that it may join
-     * @return one line for the log of that server, which says how it can join
+     * @return the objection: one line that the applicant logs, which says how it can join
      */
     Optional<String> objection(Member applicant, Bytes proof);
 
@@ -39,7 +39,7 @@ public interface Admission {
 
     /**
      * Whether this server asks to join again after its removal, with the data that it has; by default not. The members
-     * decide by {@link #objection}. Read once, at the start. Groups of a host never ask.
+     * decide by {@link #objection}. Read once, at the start. The nodes of a multi-group host never ask.
      */
     default boolean asksToRejoin() {
         return false;

@@ -38,13 +38,13 @@ public interface BlockingLog extends AutoCloseable {
      * Opens the log, or creates it if there is none, and makes everything durable that it finds: the previous process
      * may have been killed before its last {@link #sync}, and the node acknowledges all entries in the log.
      *
-     * @param self the server; a log that was made for another one must be refused
+     * @param self this server's id; a log that was made for another server must be refused
      * @throws io.raftkit.error.StorageException if the log is corrupt, in use, or belongs to another server; the
      *     message says what to do. {@link io.raftkit.error.DamagedLogException} if it is known which entries are lost
      */
     RecoveredLog recover(GroupId group, NodeId self) throws IOException;
 
-    /** Replaces term and vote, both or neither of them. */
+    /** Replaces term and vote atomically: a crash keeps both changes or neither. */
     void hardState(HardState state) throws IOException;
 
     /** Removes the entries after {@code index}, of which there is at least one. */

@@ -46,7 +46,7 @@ public final class BlockingLogStore implements LogStore, RiskSource, Verifiable 
     /**
      * {@inheritDoc}
      *
-     * @throws StorageException also if it was called before, or the store is closed; an open log stays open
+     * @throws StorageException also if this method was called before, or the store is closed; an open log stays open
      */
     @Override
     public RecoveredLog recover(Context context) {

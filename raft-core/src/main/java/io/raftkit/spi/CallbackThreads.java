@@ -46,8 +46,8 @@ public final class CallbackThreads implements Executor {
     }
 
     /**
-     * Waits until the current threads have ended, so that an owner that closes leaves none behind. Does not wait for
-     * the calling thread, and gives up when a task blocks for a second.
+     * Waits until the current threads have ended, so that the executor's owner leaves no threads behind when it closes.
+     * Does not wait for the calling thread, and gives up when a task blocks for a second.
      */
     public void awaitEnd() {
         try {
@@ -109,7 +109,7 @@ public final class CallbackThreads implements Executor {
         } while (relieve());
     }
 
-    /** Adds a thread if the others are blocked. Returns whether tasks still wait. */
+    /** Adds a thread if tasks wait and none has started since the last call. Returns whether tasks still wait. */
     private synchronized boolean relieve() {
         isWatched = false; // reset first, because addThread may throw
         if (!tasks.isEmpty() && !hasProgressed && threads < MAX_THREADS) {

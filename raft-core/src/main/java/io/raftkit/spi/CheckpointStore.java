@@ -6,8 +6,8 @@ import java.util.Optional;
 
 /**
  * A {@link SnapshotStore} that also keeps a checkpoint: the state at the node's last clean stop, from which the next
- * version of the application starts. It is not a snapshot, and no method of {@code SnapshotStore} shows or deletes it.
- * The node verifies its checksum and its owner.
+ * version of the application starts. The checkpoint is not a snapshot, and no method of {@code SnapshotStore} shows or
+ * deletes it. The node, not the store, verifies the checkpoint's checksum and owner.
  *
  * <p>The shipped stores implement this; a wrapper should implement it by delegating. With any other store, a stop saves
  * nothing.
@@ -22,7 +22,7 @@ public interface CheckpointStore {
     /** Reads the checkpoint; empty if there is none. */
     Optional<InputStream> openCheckpoint() throws IOException;
 
-    /** Deletes the checkpoint, if there is one. This need not be durable before the next snapshot is. */
+    /** Deletes the checkpoint, if there is one. The deletion need not be durable until the next snapshot is. */
     void deleteCheckpoint() throws IOException;
 
     /** Removes an unreadable checkpoint, and may keep a copy for diagnosis. By default, deletes it. */

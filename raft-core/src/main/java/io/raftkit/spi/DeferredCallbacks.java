@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Callbacks that were queued while a lock was held, and run after its release, in the order in which they were added.
  *
- * <p>One thread at a time runs them, also those that other threads have added. A callback may add others and call
- * {@link #run}: they run after it returns.
+ * <p>One thread at a time runs them, also those that other threads have added. A callback may add further callbacks and
+ * call {@link #run}: the added ones run after that callback returns.
  */
 public final class DeferredCallbacks {
     // Guarded by this, which is not held while a callback runs.

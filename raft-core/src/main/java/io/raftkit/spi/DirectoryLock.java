@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>On POSIX systems, a process loses its lock on a file when it closes <em>any</em> channel of that file: it is
  * enough that a backup within the process copies the directory. Call {@link #renew} before a write: it takes a lost
- * lock again, and fails if another process was faster.
+ * lock again, and fails if another process has taken the lock meanwhile.
  *
- * <p>There are two locks, on different bytes of the file: a process takes the "door" first, then the "owner". The one
- * with the second lock owns the directory. While {@link #renew} releases it for a moment, the door lock keeps other
- * processes out.
+ * <p>There are two locks, on different bytes of the file: a process takes the "door" first, then the "owner". The
+ * process with the owner lock owns the directory. While {@link #renew} releases the owner lock for a moment, the door
+ * lock keeps other processes out.
  *
  * <pre>{@code
  * DirectoryLock lock = DirectoryLock.take(directory.resolve("my.lock"));

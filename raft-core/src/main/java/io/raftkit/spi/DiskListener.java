@@ -1,8 +1,8 @@
 package io.raftkit.spi;
 
 /**
- * Receives reports of a {@link LogStore} about its disk. Called on the disk loop, without a lock of the store; must not
- * block.
+ * Receives reports of a {@link LogStore} about its disk. Called on the {@linkplain LogStore.Context#disk disk loop},
+ * without holding a lock of the store; must not block.
  */
 public interface DiskListener {
     /** Ignores all reports. */
@@ -23,8 +23,8 @@ public interface DiskListener {
     default void runsShort() {}
 
     /**
-     * The node should compact its log, because a {@link SharedLog} would otherwise have to copy this replica's old
-     * entries to reclaim the space of other replicas. The disk may have plenty of space. Only a shared log calls this.
+     * The node should compact its log, because a {@link SharedLog} would otherwise have to copy this group's old
+     * entries to reclaim the space of other groups. The disk may have plenty of space. Only a shared log calls this.
      */
     default void holdsOldEntries() {}
 
@@ -40,9 +40,12 @@ public interface DiskListener {
      */
     default void full() {}
 
-    /** The disk has space again, and no write waits for it. */
+    /** The disk has space again, and no write is waiting for space. */
     default void hasRoom() {}
 
-    /** The {@link SharedLog} has failed, which stops all groups. Called only on the host's listener, on any thread. */
+    /**
+     * The {@link SharedLog} has failed, which stops all groups. Called on any thread, and only on the listener in
+     * {@link SharedLog.Context}.
+     */
     default void failed(Throwable cause) {}
 }

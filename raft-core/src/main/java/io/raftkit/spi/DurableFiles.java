@@ -53,7 +53,7 @@ public final class DurableFiles {
 
     /**
      * Renames a file or a directory atomically, and replaces a file named {@code target}. Sync the content first:
-     * otherwise a crash may leave the new name without it.
+     * otherwise a crash may leave the new name without the content.
      */
     public static void rename(Path source, Path target) throws IOException {
         try {

@@ -8,9 +8,9 @@ import java.time.Duration;
 /**
  * A state machine that keeps its state on disk, for states that are larger than the heap or slow to restore.
  *
- * <p>The node commits the state every few seconds, not after each command: the log has the commands since. When it
- * starts again, it continues from the last commit, and applies only what comes after. It writes a snapshot only when
- * another server needs one, when {@code RaftNode.snapshot()} asks for one, or by a policy that you set.
+ * <p>The node commits the state to disk every few seconds, not after each command: the log has the later commands. When
+ * the node starts again, it continues from the last commit, and applies only what comes after. It writes a snapshot
+ * only when another server needs one, when {@code RaftNode.snapshot()} asks for one, or by a policy that you set.
  *
  * <pre>
  *   log          1 ... 80  81 82 83 84 85
@@ -26,7 +26,8 @@ import java.time.Duration;
  */
 public interface DurableStateMachine extends StateMachine {
     /**
-     * The position that was stored with the state on disk. Called when the node starts, before anything is applied.
+     * The position: the node's record of how far it has applied the log, which {@link #commit} stored with the state.
+     * Called when the node starts, before anything is applied.
      *
      * @return the bytes that the last commit was given; empty if the state is new
      */
@@ -35,35 +36,35 @@ public interface DurableStateMachine extends StateMachine {
     /**
      * Ends a transaction that contains the current state, and stores {@code position} in it. This should be fast,
      * because the node applies nothing meanwhile: leave slow work to {@link Commit#finish}. The next commit begins only
-     * after that has returned.
+     * after {@code finish} has returned.
      *
      * <p>The node's log contains everything up to here durably, so the commit may become durable at once.
      *
      * @param position the bytes to return from {@link #position()}; usually less than 1 KiB, but more if clients use
-     *     sessions, because it holds the latest answer to each
+     *     sessions, because it holds the latest answer to each session
      */
     Commit commit(Bytes position);
 
     /**
-     * Whether the state should be committed now, because much has changed since the last commit. Called after each
-     * batch of commands. By default, only time decides.
+     * Whether the node should call {@link #commit} now, because much has changed since the last call. Called after each
+     * batch of commands. By default, only {@link #commitInterval} decides.
      */
     default boolean isCommitDue() {
         return false;
     }
 
     /**
-     * Whether so much has changed since the running commit began that the node must apply nothing more until that has
-     * finished. This bounds the memory of changes without blocking {@link #apply}, so queries are still answered.
-     * Called after each batch of commands, while a commit runs. By default, the node does not wait.
+     * Whether so much has changed since the running commit began that the node must apply nothing more until that
+     * commit has finished. This bounds the memory of changes without blocking {@link #apply}, so queries are still
+     * answered. Called after each batch of commands, while a commit runs. By default, the node does not wait.
      */
     default boolean isBacklogFull() {
         return false;
     }
 
     /**
-     * The longest time from applying a command until the node commits it; 5 s by default. A longer one means fewer
-     * writes, more log, and more commands to apply again after a restart. Called once; must be positive.
+     * The longest time from applying a command until the node calls {@link #commit}; 5 s by default. A longer interval
+     * means fewer writes, more log, and more commands to apply again after a restart. Called once; must be positive.
      */
     default Duration commitInterval() {
         return Duration.ofSeconds(5);
@@ -82,22 +83,22 @@ public interface DurableStateMachine extends StateMachine {
      * Captures the state of the last commit. Called directly after {@link #commit}, perhaps before it has finished.
      * Further commits happen while the capture is written.
      *
-     * <p>If a store can take a checkpoint only of its latest commit, and slowly, only note the request here. Take the
-     * checkpoint in {@link Capture#writeTo} or at the start of the next {@link Commit#finish}, whichever comes first.
+     * <p>If your database can copy only its latest commit, and slowly, just record the request here. Make the copy in
+     * {@link Capture#writeTo} or at the start of the next {@link Commit#finish}, whichever comes first.
      */
     @Override
     Capture capture();
 
     /**
-     * Replaces the state by one written by {@link Capture#writeTo}. The node commits it directly afterwards. After a
-     * crash before that commit, the state must be either the previous state, or empty with an empty position; the node
-     * then restores the snapshot again. If the snapshot store is not {@linkplain SnapshotStore#isDurable durable}, the
-     * snapshot is gone, so the node can start only if the previous state was kept.
+     * Replaces the state by one written by {@link Capture#writeTo}. The node calls {@link #commit} directly afterwards.
+     * After a crash before that commit, the state must be either the previous state, or empty with an empty position;
+     * the node then restores the snapshot again. If the snapshot store is not {@linkplain SnapshotStore#isDurable
+     * durable}, the snapshot is gone, so the node can start only if the previous state was kept.
      */
     @Override
     void restore(InputStream source) throws IOException;
 
-    /** The slow part of a commit. */
+    /** The slow part of {@link DurableStateMachine#commit}, which makes the transaction durable. */
     @FunctionalInterface
     interface Commit {
         /** A commit that is durable already. */
@@ -115,7 +116,7 @@ public interface DurableStateMachine extends StateMachine {
 
         /**
          * Whether the store has left work to the next commit, such as freeing the space of removed values. The node
-         * then commits again as soon as this one has succeeded, even if it has applied nothing. False by default.
+         * then commits again as soon as this commit has succeeded, even if it has applied nothing. False by default.
          */
         default boolean leavesWork() {
             return false;

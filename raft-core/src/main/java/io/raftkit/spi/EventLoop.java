@@ -6,7 +6,7 @@ import io.raftkit.model.ClockReading;
  * Runs tasks one at a time, in the order in which they were added. Event loops are the node's only source of time and
  * concurrency.
  *
- * <p>In production, each loop is a thread; in the simulation, one virtual loop runs the tasks of all.
+ * <p>In production, each loop is a thread; in the simulation, one virtual loop runs the tasks of all loops.
  */
 public interface EventLoop {
     /** Runs {@code task} after those added before. From any thread; ignored once the loop is closed. */
@@ -39,7 +39,7 @@ public interface EventLoop {
 
     /**
      * Runs a task that calls the application and may block for any time. It should hold up neither this loop nor other
-     * such tasks, as with {@link CallbackThreads}. By default, it is an ordinary task.
+     * such tasks, as with {@link CallbackThreads}. By default, calls {@link #execute}.
      */
     default void executeApart(Runnable task) {
         execute(task);

@@ -41,8 +41,8 @@ public interface EventLoops extends AutoCloseable {
     }
 
     /**
-     * Runs the tasks added before, and ends the loops, the last opened first: its tasks may still add tasks to the
-     * other loops. Blocks until they have ended, even if the thread is interrupted.
+     * Runs the queued tasks, and ends the loops in reverse order of opening, because a loop's tasks may still add tasks
+     * to loops opened earlier. Blocks until all loops have ended, even if the thread is interrupted.
      */
     @Override
     void close();

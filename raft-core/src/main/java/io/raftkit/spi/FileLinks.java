@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * For snapshot stores that keep the files of {@link StateFiles} as hard links. This is optional: the state is the same
- * sequence of bytes with and without links.
+ * Support for snapshot stores that keep the files of {@link StateFiles} as hard links. This is optional: the state is
+ * the same sequence of bytes with and without links.
  *
  * <p>In those bytes, files that may be linked follow an <em>index</em>, which lists them. An index is {@link
  * #INDEX_BYTES} long, and normally begins at a multiple of that length. So a store that receives a snapshot can
@@ -39,9 +39,9 @@ public final class FileLinks {
         long position();
 
         /**
-         * Appends a file that never changes, without reading it. The caller may delete it afterwards.
+         * Appends an immutable file as a hard link, without reading it. The caller may delete {@code file} afterwards.
          *
-         * @return false if it cannot be linked; the caller then writes its bytes
+         * @return false if the file cannot be linked; the caller then writes the file's bytes
          */
         boolean link(Path file, Content content) throws IOException;
     }
@@ -49,17 +49,20 @@ public final class FileLinks {
     /** Implemented by the stream of {@link SnapshotStore#open} if it can link files. */
     public interface Input {
         /**
-         * Creates {@code target} with the next bytes of the stream, verified and durable, and skips them.
+         * Creates {@code target} as a verified, durable link to the stored file that holds the stream's next bytes, and
+         * skips those bytes.
          *
-         * @return false if they are not such a file, or it cannot be linked; the caller then reads them
+         * @return false if the next bytes are not a stored file with this {@code content}, or linking is not possible;
+         *     the caller then reads the bytes
          * @throws IOException if the file is corrupt
          */
         boolean link(Path target, Content content) throws IOException;
     }
 
     /**
-     * The files that follow, if the remaining bytes of {@code block} are an index; otherwise none. Any state may
-     * contain bytes that look like an index, so use the result only to decide where to store the next bytes.
+     * The files that {@code block} lists, if its remaining bytes are an index block (see {@link FileLinks}); otherwise
+     * none. Any state may contain bytes that look like an index, so use the result only to decide where to store the
+     * next bytes.
      */
     public static List<Content> listedIn(ByteBuffer block) {
         ByteBuffer index = block.slice();

@@ -78,7 +78,9 @@ public abstract class ForwardingStateMachine implements StateMachine, AutoClosea
         return List.of(delegate);
     }
 
-    /** Closes the delegate if it is {@link AutoCloseable}. Servers and hosts close the states that they open. */
+    /**
+     * Closes the delegate if it is {@link AutoCloseable}. Servers and hosts close the state machines that they open.
+     */
     @Override
     public void close() throws IOException {
         if (delegate instanceof AutoCloseable closeable) {

@@ -11,14 +11,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.IntSupplier;
 
 /**
- * The persistent state of a server (Figure 2): entries, term and vote. All changes are ordered.
+ * The persistent state of a server (Figure 2 of the Raft paper): entries, term and vote. All changes are ordered.
  *
  * <p>Failures are exceptions ({@link io.raftkit.error.StorageException}), never return values. After a failed sync the
  * store must fail every later write: the failed sync may have lost data, and a later one would not write it. A full
  * disk is a failure too, unless writes wait for space and the store calls {@link DiskListener#full}.
  *
  * <p>A node makes calls like those below. To store the log in a file, implement the simpler {@link BlockingLog}, and
- * wrap it in a {@link BlockingLogStore}. The contracts in {@code raft-testkit} test a store.
+ * wrap it in a {@link BlockingLogStore}. The contract tests in {@code raft-testkit} test a store.
  *
  * <pre>{@code
  * LogStore log = new MemoryLogStore();
@@ -63,7 +63,7 @@ public interface LogStore extends AutoCloseable {
      * Reads the entries in {@code (after, upTo]}, up to {@code maxBytes} in total but at least one entry. May block.
      * Called on any thread, also during writes.
      *
-     * @return consecutive entries from {@code after + 1}; none if that one is not in the log
+     * @return consecutive entries from {@code after + 1}; none if that entry is not in the log
      */
     List<LogEntry> read(long after, long upTo, long maxBytes);
 
@@ -75,9 +75,9 @@ public interface LogStore extends AutoCloseable {
 
     /**
      * Whether the log outlasts the process; true by default. The node compacts a durable log only as far as it is
-     * covered by a {@linkplain SnapshotStore#isDurable durable snapshot} or a state on disk. The answer never changes,
-     * and may be asked for at any time, also before {@link #recover}. A store that wraps another one returns that
-     * store's answer.
+     * covered by a {@linkplain SnapshotStore#isDurable durable snapshot} or by the stored state of a
+     * {@link DurableStateMachine}. The answer never changes, and may be asked for at any time, also before
+     * {@link #recover}. A store that wraps another one returns that store's answer.
      */
     default boolean isDurable() {
         return true;
@@ -90,18 +90,20 @@ public interface LogStore extends AutoCloseable {
     /**
      * The server and the environment of a store.
      *
-     * @param self the server; a store that was made for another one must be refused
+     * @param self this server's id; a store that was made for another server must be refused
      * @param disk the loop on which the store does its blocking work
      * @param listener receives reports about the disk. If writes wait while the disk is full, the store must call
      *     {@link DiskListener#full}
-     * @param stateIndex the last entry contained in the server's state on disk; 0 if there is no such state. Entries up
-     *     to this index are kept only for other servers. The store may open without having read them, see
-     *     {@link DiskListener#unreadable}, and {@link RecoveredLog#configurations} need not contain them
-     * @param newestFeatures the highest feature level that the node may begin to use. If it is below the newest, the
-     *     operator wants to be able to downgrade: the store keeps to a format that the version of that level reads
+     * @param stateIndex the last entry contained in the stored state of the server's {@link DurableStateMachine}; 0 if
+     *     there is no such state. Entries up to this index are kept only for other servers. The store may open without
+     *     having read them, see {@link DiskListener#unreadable}, and {@link RecoveredLog#configurations} need not
+     *     contain them
+     * @param newestFeatures the highest {@linkplain Levels#features feature level} that the node may begin to use. If
+     *     it is below the newest, the operator wants to be able to downgrade: the store keeps to a format that RaftKit
+     *     releases of that level can read
      * @param featuresInUse the feature level of the cluster, 0 until the node knows it; never falls, and may be asked
-     *     on any thread. An existing log keeps to a format that the version of that level reads, so that a rolling
-     *     upgrade can be undone
+     *     on any thread. An existing log keeps to a format that RaftKit releases of that level can read, so that a
+     *     rolling upgrade can be undone
      */
     record Context(
             GroupId group,
@@ -111,7 +113,10 @@ public interface LogStore extends AutoCloseable {
             long stateIndex,
             int newestFeatures,
             IntSupplier featuresInUse) {
-        /** A context in which the cluster uses level {@code features}, and no higher one may begin. */
+        /**
+         * A context in which the cluster uses the feature level {@code features}, and the node may not use a higher
+         * level.
+         */
         public Context(
                 GroupId group, NodeId self, EventLoop disk, DiskListener listener, long stateIndex, int features) {
             this(group, self, disk, listener, stateIndex, features, () -> features);
@@ -122,7 +127,10 @@ public interface LogStore extends AutoCloseable {
             this(group, self, disk, listener, stateIndex, Levels.NEWEST);
         }
 
-        /** A context without a state on disk: the store verifies the whole log before it opens. */
+        /**
+         * A context with a {@code stateIndex} of 0, as for a state on the heap: the store verifies the whole log before
+         * it opens.
+         */
         public Context(GroupId group, NodeId self, EventLoop disk, DiskListener listener) {
             this(group, self, disk, listener, 0);
         }

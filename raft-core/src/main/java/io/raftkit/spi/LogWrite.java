@@ -7,12 +7,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write to the log. After a crash the log may have only a prefix of its entries, but never an entry without the hard
- * state and truncation of its own and all earlier writes.
+ * A write to the log. After a crash the log may have only a prefix of its entries, but an entry survives only together
+ * with the hard state and truncation of its write and of all earlier writes.
  *
  * @param hardState the new term and vote; null if they have not changed
  * @param truncateAfter removes the entries after this index first; {@link #NO_TRUNCATION} removes none
- * @param entries appended then; the first follows the last remaining entry
+ * @param entries appended after the truncation; the first follows the last remaining entry
  */
 public record LogWrite(@Nullable HardState hardState, long truncateAfter, List<LogEntry> entries) {
     /** Removes no entries. */

@@ -57,8 +57,8 @@ public interface NodeListener {
     default void membersDiffer(List<String> differences) {}
 
     /**
-     * The node is new, but its listed members already form a cluster that does not include it. Add the node to that
-     * cluster, or restart the node with {@code join}.
+     * The node is new, but the members listed in its settings already form a cluster that does not include it. Add the
+     * node to that cluster, or restart the node with {@code join}.
      */
     default void notAMember(Configuration cluster) {}
 
@@ -67,8 +67,8 @@ public interface NodeListener {
 
     /**
      * On the leader: a member has restarted with an empty disk. It neither votes nor acknowledges entries until it is
-     * re-added as a learner with its new incarnation. The leader does that a minute after it last heard from the former
-     * incarnation, if {@link Admission} allows it.
+     * re-added as a learner with {@code now}, the {@link Incarnation} of its new storage. The leader does that a minute
+     * after it last heard from the former incarnation, if {@link Admission} allows it.
      */
     default void memberLostData(NodeId member, Incarnation now) {}
 

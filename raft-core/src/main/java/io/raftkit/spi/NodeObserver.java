@@ -70,9 +70,9 @@ public interface NodeObserver {
     default void snapshotInstalled(Snapshot snapshot) {}
 
     /**
-     * Application code has not returned for an election timeout, and holds up the node's clients.
+     * The state machine, a future's callback or the {@link NodeListener} has not returned for an election timeout.
      *
-     * @param what the code, such as "the state machine"
+     * @param what the blocked code, such as "the listener"
      */
     default void heldUp(String what) {}
 }

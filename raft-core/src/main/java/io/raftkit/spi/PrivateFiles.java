@@ -11,8 +11,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /**
- * Creates files and directories for a store that only their owner can use. Existing ones keep their permissions. On
- * file systems without POSIX permissions, new ones get the permissions of their directory.
+ * Creates a store's files and directories so that only their owner can access them. Existing ones keep their
+ * permissions. On file systems without POSIX permissions, new ones get the permissions of their directory.
  */
 public final class PrivateFiles {
     private static final FileAttribute<?>[] NONE = {};
@@ -41,7 +41,10 @@ public final class PrivateFiles {
         return path.getFileSystem().supportedFileAttributeViews().contains("posix");
     }
 
-    /** Whether every user of this host can read the file, or list the directory. */
+    /**
+     * Whether every user of this machine can read the file, or list the directory. False if POSIX permissions are
+     * unavailable.
+     */
     public static boolean isReadableByAll(Path path) {
         try {
             Path real = path.toRealPath();

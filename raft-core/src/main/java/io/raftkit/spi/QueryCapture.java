@@ -21,7 +21,10 @@ public interface QueryCapture<R> extends AutoCloseable {
     @Override
     default void close() {}
 
-    /** This capture with a converted answer, for a state machine that wraps another. Closing it closes this one. */
+    /**
+     * This capture with a converted answer, for a state machine that wraps another. Closing the returned capture closes
+     * this capture.
+     */
     default <T> QueryCapture<T> map(Function<? super R, ? extends T> convert) {
         return new QueryCapture<>() {
             @Override

@@ -23,8 +23,8 @@ public class RequestFuture<T extends @Nullable Object> extends CompletableFuture
     /**
      * Creates an incomplete future.
      *
-     * @param isOwnThread whether the current thread must not wait for it, such as {@link SessionLink#isOwnThread}.
-     *     Asked only when a thread is about to wait
+     * @param isOwnThread whether the current thread must not wait for this future, such as
+     *     {@link SessionLink#isOwnThread}. Asked only when a thread is about to wait
      */
     public RequestFuture(BooleanSupplier isOwnThread) {
         this.isOwnThread = isOwnThread;
@@ -53,7 +53,7 @@ public class RequestFuture<T extends @Nullable Object> extends CompletableFuture
     }
 
     /**
-     * Refuses a blocking call before it sends anything.
+     * Refuses a blocking call, before it sends any request, on a thread for which {@code isOwnThread} is true.
      *
      * @param call the name of the blocking method
      * @throws IllegalStateException if the current thread would have to complete the call's requests

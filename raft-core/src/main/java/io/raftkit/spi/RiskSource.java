@@ -5,9 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports lasting problems. If a node's log store, snapshot store, transport or state machine also implements this
- * interface, the node reports its risks. The same applies to {@linkplain StateMachine#wrappedStateMachines wrapped}
- * state machines.
+ * Reports lasting problems, each as a {@link Risk}. If a node's log store, snapshot store, transport or state machine
+ * also implements this interface, the node reports that component's risks. The same applies to
+ * {@linkplain StateMachine#wrappedStateMachines wrapped} state machines.
  */
 @FunctionalInterface
 public interface RiskSource {

@@ -42,7 +42,7 @@ public interface SessionLink {
      */
     void check(Bytes command);
 
-    /** The most bytes of commands that may be pending. */
+    /** The limit on the total bytes of unanswered commands: the {@code maxPendingBytes} of the node or client. */
     long maxPendingBytes();
 
     /** The time after which an attempt to open a session is given up. */

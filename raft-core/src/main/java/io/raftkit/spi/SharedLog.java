@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * The logs of all groups of a host, whose writes share a sync. The log of one group is a <i>replica</i>.
+ * The logs of all Raft groups on one host (a process that runs many groups). Their writes share a sync. The log of one
+ * group is a <i>replica</i>.
  *
  * <p>Methods are called on any thread. Those that change the store block until the change is durable, and must not
  * wait for a task of the disk loop. Failures are exceptions, as with {@link LogStore}; a failed sync fails the later
@@ -23,11 +24,11 @@ public interface SharedLog extends AutoCloseable {
      */
     Incarnation recover(Context context);
 
-    /** The replicas that were created and not removed, open or not, each with its incarnation. */
+    /** The groups whose log was created and not removed, open or not, each with that log's {@link Incarnation}. */
     Map<GroupId, Incarnation> replicas();
 
     /**
-     * Creates an empty replica.
+     * Creates an empty replica, that is, a log for the group.
      *
      * @return its new, random incarnation
      * @throws IllegalStateException if the group has a replica
@@ -35,15 +36,16 @@ public interface SharedLog extends AutoCloseable {
     Incarnation create(GroupId group);
 
     /**
-     * Opens a replica. Closing the returned store keeps the replica, which can then be opened again. The store reports
-     * to the listener that it is given by {@link LogStore#recover}, but writes on the disk loop of this log.
+     * Opens the group's log, its replica. Closing the returned store keeps the replica, which can then be opened again.
+     * The store reports to the listener that it is given by {@link LogStore#recover}, but writes on the disk loop of
+     * this log.
      *
      * @throws IllegalStateException if the group has no replica, or it is open
      */
     LogStore open(GroupId group);
 
     /**
-     * Removes a replica permanently.
+     * Removes the group's log, its replica, permanently.
      *
      * @throws IllegalStateException if the group has no replica, or it is open
      */
@@ -76,10 +78,10 @@ public interface SharedLog extends AutoCloseable {
      * The host and the environment of a shared log.
      *
      * @param deployment the name that all hosts share
-     * @param self the host; a store that was made for another one must be refused
+     * @param self this host's id; a store that was made for another host must be refused
      * @param disk the loop on which the store does its blocking work
      * @param listener receives reports about the disk as a whole
-     * @param random the source of new incarnations
+     * @param random the source of the random {@link Incarnation} of each new log
      */
     record Context(GroupId deployment, NodeId self, EventLoop disk, DiskListener listener, RandomGenerator random) {}
 }

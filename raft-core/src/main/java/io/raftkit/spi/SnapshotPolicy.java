@@ -2,7 +2,7 @@ package io.raftkit.spi;
 
 import io.raftkit.model.RaftConfig;
 
-/** Decides when to take a snapshot. Called on the apply loop after each batch of entries. */
+/** Decides when to take a snapshot. Called on the event loop that applies commands, after each batch of entries. */
 @FunctionalInterface
 public interface SnapshotPolicy {
     /** Whether a snapshot is due. */
@@ -25,7 +25,7 @@ public interface SnapshotPolicy {
      * @param snapshotBytes the length of the state in the last snapshot, 0 if there is none
      */
     record Since(long entries, long logBytes, long nanos, long snapshotBytes) {
-        /** The counters divided by {@code divisor}, except the length of the last snapshot. */
+        /** A copy in which every counter except {@code snapshotBytes} is divided by {@code divisor}. */
         public Since dividedBy(double divisor) {
             return new Since(
                     (long) (entries / divisor), (long) (logBytes / divisor), (long) (nanos / divisor), snapshotBytes);

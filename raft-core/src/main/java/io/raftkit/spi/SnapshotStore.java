@@ -16,8 +16,8 @@ import java.util.Optional;
 
 /**
  * Stores snapshots. All methods may block. They are called concurrently: a snapshot of the node's own state is written
- * on one event loop, another node's snapshot is received on a second one, and snapshots are read there and on the apply
- * loop.
+ * on one event loop, another node's snapshot is received on a second loop, and snapshots are read on that second loop
+ * and on the loop that applies commands.
  */
 public interface SnapshotStore extends AutoCloseable {
     /**
@@ -27,15 +27,15 @@ public interface SnapshotStore extends AutoCloseable {
      *
      * <p>By default, does nothing.
      *
-     * @throws io.raftkit.error.StorageException if another node uses the store, or its snapshots are those of another
-     *     one
+     * @throws io.raftkit.error.StorageException if another node uses the store, or its snapshots belong to another node
      * @throws IOException if the store cannot be opened
      */
     default void claim(GroupId group, NodeId node) throws IOException {}
 
     /**
-     * Sets the incarnation of the node's log, to be stored with each snapshot that is written or received from now on.
-     * A node calls it once, after {@link #claim}; restoring a backup does not. By default, does nothing.
+     * Sets the {@link Incarnation} (storage identity) of the node's log, to be stored with each snapshot that is
+     * written or received from now on. A node calls it once, after {@link #claim}; restoring a backup does not. By
+     * default, does nothing.
      */
     default void recordIncarnation(Incarnation incarnation) {}
 
@@ -43,8 +43,8 @@ public interface SnapshotStore extends AutoCloseable {
      * The incarnation that was {@linkplain #recordIncarnation recorded} with a snapshot of this store; {@link
      * Incarnation#UNKNOWN} if none was, which is the default.
      *
-     * <p>A node that crashes while it is re-added may have no other proof that the snapshot belongs to its log. Without
-     * it, that node must be given empty stores again.
+     * <p>A node that crashes while it is re-added after a loss of data may have no other proof that the snapshot
+     * belongs to its log. Without the recorded incarnation, that node must be given empty stores again.
      */
     default Incarnation incarnationOf(Snapshot snapshot) throws IOException {
         return Incarnation.UNKNOWN;
@@ -68,9 +68,9 @@ public interface SnapshotStore extends AutoCloseable {
     InputStream open(Snapshot snapshot) throws IOException;
 
     /**
-     * Makes a stream for {@link #open(Snapshot)} from the stored state: it returns the first {@code
-     * snapshot.sizeBytes()} bytes of {@code stored}, and throws an {@link IOException} instead of the last one if their
-     * checksum is wrong or some are missing. Closing it closes {@code stored}.
+     * Makes a stream for {@link #open(Snapshot)} from the stored state: it returns the first
+     * {@code snapshot.sizeBytes()} bytes of {@code stored}, and throws an {@link IOException} instead of the last byte
+     * if the checksum is wrong or bytes are missing. Closing the stream closes {@code stored}.
      */
     static InputStream verified(Snapshot snapshot, InputStream stored) {
         return new VerifiedState(snapshot, stored);
@@ -111,9 +111,9 @@ public interface SnapshotStore extends AutoCloseable {
     }
 
     /**
-     * Deletes the intact snapshots whose last entry is before {@code index}, even the latest. A node with a state on
-     * disk calls this once it has compacted the entries that follow those snapshots. Open streams behave as they do
-     * when a newer snapshot replaces the snapshot being read.
+     * Deletes the intact snapshots whose last entry is before {@code index}, even the latest. A node with a
+     * {@link DurableStateMachine} calls this once it has compacted the entries that follow those snapshots. Open
+     * streams behave as they do when a newer snapshot replaces the snapshot being read.
      *
      * <p>By default, does nothing: the snapshots stay until newer ones replace them.
      */
@@ -134,7 +134,10 @@ public interface SnapshotStore extends AutoCloseable {
         return true;
     }
 
-    /** The last note that was {@linkplain #saveNote saved}; empty if there is none, which is the default. */
+    /**
+     * The last note (the marker that this node's state has diverged) that was {@linkplain #saveNote saved}; empty if
+     * there is none, which is the default.
+     */
     default Bytes note() throws IOException {
         return Bytes.EMPTY;
     }
@@ -169,7 +172,10 @@ public interface SnapshotStore extends AutoCloseable {
          */
         Snapshot commit() throws IOException;
 
-        /** Stops receiving. Unless it was committed, the store keeps the received part for a later {@link #receive}. */
+        /**
+         * Stops receiving. Unless the snapshot was committed, a store that can resume keeps the received part for a
+         * later {@link #receive}.
+         */
         @Override
         void close();
     }
@@ -179,7 +185,10 @@ public interface SnapshotStore extends AutoCloseable {
         /** The stream to write the state to. Closing it does not commit the snapshot. */
         OutputStream output();
 
-        /** Makes the snapshot durable. Deletes those with the lowest indexes if there are more than the store keeps. */
+        /**
+         * Makes the snapshot durable. Deletes the snapshots with the lowest indexes if there are more than the store
+         * retains.
+         */
         Snapshot commit() throws IOException;
 
         /** Discards the snapshot unless it was committed. */

@@ -2,7 +2,10 @@ package io.raftkit.spi;
 
 import java.nio.file.Path;
 
-/** Creates the snapshot stores of a host that is given a directory. A service for {@link java.util.ServiceLoader}. */
+/**
+ * Creates the snapshot stores of a host that is configured with a data directory. A service for
+ * {@link java.util.ServiceLoader}.
+ */
 public interface SnapshotStoreProvider {
     /** A store in this directory, which may not exist yet. */
     SnapshotStore open(Path directory);

@@ -28,7 +28,7 @@ public record SnapshotStream(Snapshot snapshot, InputStream state) implements Cl
      *     host
      */
     public record Origin(GroupId group, boolean isOfLoneNode) {
-        /** The encoded form: a byte for {@code isOfLoneNode}, and the name. */
+        /** The encoded form: a byte for {@code isOfLoneNode}, then the group's name. */
         public Bytes encode() {
             return Bytes.utf8((isOfLoneNode ? "\1" : "\0") + group);
         }
@@ -52,12 +52,14 @@ public record SnapshotStream(Snapshot snapshot, InputStream state) implements Cl
         }
     }
 
-    /** The same stream, as the backup of a group. */
+    /** The same snapshot and state, labelled so that {@link #origin()} returns {@code origin}. */
     public SnapshotStream from(Origin origin) {
         return new SnapshotStream(snapshot, new WithOrigin(state, origin));
     }
 
-    /** The group of a backup; empty if a release before 0.4.0 has made it. */
+    /**
+     * The origin that was attached by {@link #from}; empty if there is none, as for a backup made before release 0.4.0.
+     */
     public Optional<Origin> origin() {
         return state instanceof WithOrigin named ? Optional.of(named.origin) : Optional.empty();
     }

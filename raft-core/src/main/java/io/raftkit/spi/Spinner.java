@@ -4,7 +4,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Lets an {@link EventLoop} without work yield a few times before it parks: the next task or message often arrives
- * sooner than a thread can be parked and woken. For one thread.
+ * sooner than a thread can be parked and woken. Not thread-safe.
  *
  * <p>The loop parks at once while spinning would do harm:
  *
@@ -29,7 +29,7 @@ public final class Spinner {
     /** Each wait that spins reduces the backoff by {@code backoff / BACKOFF_DECAY}. */
     private static final int BACKOFF_DECAY = 64;
 
-    /** Work is rare if two waits begin at least this far apart. */
+    /** The loop counts as idle if two waits for work begin more than this far apart. */
     private static final long IDLE_NANOS = 10_000_000;
 
     /** How many waits skip spinning after an idle period. Exceeds the number of waits that one heartbeat causes. */

@@ -45,14 +45,17 @@ import org.jspecify.annotations.Nullable;
  * hyphens and underscores, does not end with a dot, and is not that of a Windows device. Not thread-safe.
  */
 public final class StateFiles {
-    /** "RAFTFIL" and the version. */
+    /** "RAFTFIL" in ASCII, then one byte for the format version. */
     private static final long MAGIC = 0x52_41_46_54_46_49_4c_01L;
 
     private static final Pattern NAME =
             Pattern.compile("(?!(?i:con|prn|aux|nul|com\\d|lpt\\d)(?:\\.|$))[\\w.-]{0,199}[\\w-]");
     private static final int BUFFER_BYTES = 1 << 16;
 
-    /** A copy is synced in small steps, because the log on the same disk waits for a large sync. */
+    /**
+     * A restored file is synced after each this many bytes, because one large sync would delay the log on the same
+     * disk.
+     */
     private static final int SYNC_BYTES = 8 << 20;
 
     private final SortedMap<String, Source> files = new TreeMap<>();
@@ -83,8 +86,8 @@ public final class StateFiles {
     }
 
     /**
-     * Adds a file that is never written to again, neither here nor after {@link #restore}. It may be renamed or deleted
-     * once {@link #writeTo} has returned, which reads it for its checksum.
+     * Adds a file that is never written to again, not even after {@link #restore}, so that it can be hard-linked.
+     * {@link #writeTo} reads the file for its checksum; afterwards the file may be renamed or deleted.
      *
      * @throws IllegalArgumentException if its name is not allowed, or was added before
      */
@@ -92,7 +95,10 @@ public final class StateFiles {
         return add(new Source(file, true, null));
     }
 
-    /** Like {@link #link(Path)}, for a file whose {@link CRC32C} is known: it is not read until it is sent. */
+    /**
+     * Like {@link #link(Path)}, for a file whose {@link CRC32C} is known, so that {@link #writeTo} reads the file only
+     * if it has to copy it.
+     */
     public StateFiles link(Path file, int crc32c) {
         return add(new Source(file, true, crc32c));
     }

@@ -37,8 +37,9 @@ import java.util.function.Consumer;
  * }</pre>
  *
  * <p>It must be deterministic: the same commands in the same order give the same state and results on every server. All
- * methods except {@link #check} and {@link Capture#writeTo} are called on the node's apply loop, one at a time. An
- * exception from {@link #apply} stops the node; return errors of the application as results.
+ * methods except {@link #check} and {@link Capture#writeTo} are called on the node's apply loop (the event loop that
+ * applies commands), one at a time. An exception from {@link #apply} stops the node; return errors of the application
+ * as results.
  *
  * <p>Each node needs a new, empty object, also when it starts again: the node restores the latest snapshot, and applies
  * all later commands once more.
@@ -62,8 +63,8 @@ public interface StateMachine extends TimerSource<Bytes> {
      * <p>Called on the threads of clients, concurrently with all other methods: it must not use the state, and must not
      * block. A state machine that wraps another must delegate this call. By default, nothing is checked.
      *
-     * @return the application version that the command needs, 0 for any: it is refused until all members have declared
-     *     that version. Empty if the command was not checked
+     * @return the application version that the command needs, 0 for any: the command is refused until all members have
+     *     declared that version. Empty if the command was not checked
      * @throws IllegalArgumentException if the command is not valid; the client gets the message
      */
     default OptionalInt check(Bytes command) {
@@ -75,8 +76,8 @@ public interface StateMachine extends TimerSource<Bytes> {
 
     /**
      * Answers a slow query in two steps, so that it holds up no commands: this method takes an immutable view of the
-     * current state, and must be fast; the result computes the answer on another thread. The consistency is that of
-     * {@link #query}. Called first for every query; an exception fails that query only.
+     * current state, and must be fast; the returned {@link QueryCapture} computes the answer on another thread. The
+     * consistency is that of {@link #query}. Called first for every query; an exception fails that query only.
      *
      * <p>A wrapper should delegate this call. Otherwise {@link #query} answers all queries.
      *
@@ -102,8 +103,8 @@ public interface StateMachine extends TimerSource<Bytes> {
     default void sessionEnded(ApplyContext context, long session) {}
 
     /**
-     * The state machines, typed or not, to which this one delegates; none by default. A wrapper returns them, so that a
-     * node refuses to start with an instance that another node uses or has used. May be called on any thread.
+     * The state machines, typed or not, to which this state machine delegates; none by default. A wrapper returns them,
+     * so that a node refuses to start with an instance that another node uses or has used. May be called on any thread.
      */
     default List<?> wrappedStateMachines() {
         return List.of();
@@ -125,7 +126,10 @@ public interface StateMachine extends TimerSource<Bytes> {
      * never for its effect.
      */
     enum Checked {
-        /** It was not checked, or was appended below feature level 2. It may be any bytes. */
+        /**
+         * It was not checked, or was appended while the cluster's {@linkplain Levels#features feature level} was below
+         * 2. The command may be any bytes.
+         */
         NO,
         /** Checked by the application version that this node declares, or by a later one. */
         YES,
@@ -137,7 +141,7 @@ public interface StateMachine extends TimerSource<Bytes> {
     }
 
     /**
-     * The position and time of a command.
+     * The log position, time, session and versions of the command that is being applied.
      *
      * @param index its index in the log
      * @param term the term in which it was proposed
@@ -145,8 +149,8 @@ public interface StateMachine extends TimerSource<Bytes> {
      *     every server and never decreases; a state machine must not use any other clock
      * @param session the client's session; 0 if the command was proposed without one
      * @param applicationVersion the lowest version that all members have declared by
-     *     {@code RaftNodeBuilder.applicationVersion}, when the command was proposed; 0 if one has not. It never
-     *     decreases
+     *     {@code RaftNodeBuilder.applicationVersion}, when the command was proposed; 0 if any member has declared none.
+     *     It never decreases
      * @param publisher takes the events of {@link #publish}
      * @param features the cluster's {@linkplain Levels#features feature level} when the command was proposed. It never
      *     decreases. RaftKit's own layers choose their rules by it, so a wrapper must preserve it
@@ -173,7 +177,7 @@ public interface StateMachine extends TimerSource<Bytes> {
             this(index, term, timestamp, session, applicationVersion, publisher, features, Checked.NO);
         }
 
-        /** The context of a command at feature level 0. */
+        /** The context of an unchecked command at {@linkplain Levels#features feature level} 0. */
         public ApplyContext(
                 long index,
                 long term,
@@ -200,8 +204,8 @@ public interface StateMachine extends TimerSource<Bytes> {
 
         /**
          * Publishes an event to the clients that follow events ({@code RaftAccess.events}), once the command is
-         * applied. It must not share the bytes of a larger buffer. Events are not part of the state: each server keeps
-         * the latest 16 MiB.
+         * applied. The event must not share the bytes of a larger buffer. Events are not part of the state: each server
+         * keeps the latest 16 MiB.
          */
         public void publish(Bytes event) {
             publisher.accept(event);

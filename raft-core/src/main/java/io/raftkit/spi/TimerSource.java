@@ -19,8 +19,8 @@ public interface TimerSource<C> {
      * just changed. So {@code apply} must check by {@code ApplyContext.timestamp()} what is due, and then remove or
      * move the timer.
      *
-     * <p>Called often on the apply loop: it must be cheap, must not change the state, and must not use a clock. A
-     * wrapper should delegate this call.
+     * <p>Called often, on the event loop that applies commands: it must be cheap, must not change the state, and must
+     * not use a clock. A wrapper should delegate this call.
      */
     default Optional<TimedCommand<C>> nextTimer() {
         return Optional.empty();

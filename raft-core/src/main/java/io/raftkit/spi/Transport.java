@@ -38,8 +38,9 @@ public interface Transport extends AutoCloseable {
     /**
      * The members of the cluster, or their addresses, have changed.
      *
-     * <p>A server that is in neither list can connect all the same, and gets answers while it is connected: it may want
-     * to join, or be a member by a configuration that this server has not received yet (§6).
+     * <p>A server that is in neither {@code members} nor {@code others} can still connect, and gets answers while it is
+     * connected: it may want to join, or be a member by a configuration that this server has not received yet (§6 of
+     * the Raft paper).
      *
      * @param cluster the cluster of the members, {@link ClusterId#NONE} before it is bootstrapped; connections from
      *     another cluster are refused
@@ -50,9 +51,9 @@ public interface Transport extends AutoCloseable {
 
     /**
      * Supplies alternative addresses of servers, from this server's startup settings. Called once, before the first
-     * {@link #reconfigure}, whose addresses come from the replicated log: they are out of date if servers have moved
-     * while this one was down. A host calls it again, with all hints, whenever its groups name other addresses; a
-     * server may then have several.
+     * {@link #reconfigure}. The addresses given to that method come from the replicated log, so they are out of date if
+     * servers have moved while this server was down. A multi-group host calls this method again, with all hints,
+     * whenever the hints of its groups change; a server may then have several addresses.
      *
      * <p>A transport that implements this tries all known addresses of a server in turn, and checks the identity of the
      * server that answers. By default, these addresses are ignored.
@@ -67,7 +68,7 @@ public interface Transport extends AutoCloseable {
         return true;
     }
 
-    /** Sends a message, best effort. Never blocks: if the queue for this server is full, the message is dropped. */
+    /** Sends a message, best effort. Never blocks: if the queue for {@code to} is full, the message is dropped. */
     void send(NodeId to, Envelope envelope);
 
     /**
@@ -124,24 +125,24 @@ public interface Transport extends AutoCloseable {
     /** Receives messages and events of connections. Called on any thread; does not block. */
     @FunctionalInterface
     interface Receiver {
-        /** A message has arrived. The sender {@code from} is that of the connection. */
+        /** A message has arrived. {@code from} is the server at the other end of the connection. */
         void receive(NodeId from, Envelope envelope);
 
         /**
-         * A connection with this server was closed or has failed: a hint that the server may have stopped. The call may
-         * come for a running server, more than once, or not at all.
+         * A connection with {@code peer} was closed or has failed: a hint that the peer may have stopped. The call may
+         * come for a running peer, more than once, or not at all.
          */
         default void disconnected(NodeId peer) {}
 
         /**
          * Reports the cluster id that a server of this group sent in a handshake, or in a message that was refused
-         * because of that id. If the id differs from the node's own, the node reports a risk.
+         * because of that id. If the id differs from the node's own, the node reports a {@code Risk}.
          */
         default void met(NodeId peer, ClusterId cluster) {}
 
         /**
-         * The queue for this server is full, and messages to it are dropped: a hint to send less. Called once until
-         * there is room again; on any thread, even within {@link #send}.
+         * The send queue for {@code peer} is full, and messages to it are dropped: a hint to send less. Called once
+         * until there is room again; on any thread, even within {@link #send}.
          */
         default void congested(NodeId peer) {}
 

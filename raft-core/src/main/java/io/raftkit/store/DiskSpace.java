@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether the disk of the log is full: tells the {@link DiskListener}, and schedules the next attempt to write.
+ * Tracks whether the disk of the log is full, tells the {@link DiskListener}, and schedules the next attempt to write.
  *
  * <p>Thread-safe. Its monitor guards what the listener was told, and whether a timer is set.
  */
@@ -40,9 +40,10 @@ final class DiskSpace {
     }
 
     /**
-     * Reports that there is space again: all writes were made, and everything is allocated for the next ones.
+     * Records that no write waits for space and preallocation is complete. Tells the listener if the disk was full, or
+     * has just become short of space.
      *
-     * @param runsShort whether there is no space for more
+     * @param runsShort whether a further allocation would find no space
      */
     synchronized void available(Context context, boolean runsShort) {
         if (runsShort && !isShort) {
@@ -68,7 +69,7 @@ final class DiskSpace {
         }
     }
 
-    /** Tries again after a second; one timer serves all requests. */
+    /** Schedules {@code retry} in a second, unless it is scheduled already. */
     private synchronized void retryLater(Context context) {
         if (!isRetryScheduled) {
             isRetryScheduled = true;
@@ -102,7 +103,9 @@ final class DiskSpace {
         retryLater(context);
     }
 
-    /** Logs a compaction that found no space. The log goes on as it is: a later compaction includes this one. */
+    /**
+     * Logs a compaction that found no space. The log goes on as it is: a later compaction removes these entries too.
+     */
     void notCompacted(Context context, LogId upTo, NoSpaceException why) {
         LOG.warn(
                 "{}/{}: there is no space to compact the log up to {}, so its old entries stay for now: {}",

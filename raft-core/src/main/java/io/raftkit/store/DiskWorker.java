@@ -76,7 +76,10 @@ public final class DiskWorker {
         }
     }
 
-    /** Starts a task on the disk loop if there is work and no task for it. Does not wait for the disk. */
+    /**
+     * Schedules {@code drain} on the disk loop if there is work to do and no drain is scheduled or running. Does not
+     * wait for the disk.
+     */
     public void scheduleDrain() {
         if (!queue.claimDrain(preallocation.isDue())) {
             return;
@@ -125,8 +128,9 @@ public final class DiskWorker {
     }
 
     /**
-     * Writes the {@link IdleMark} if the log is idle. After a failed write or allocation, writes it only if the failure
-     * persists at the next retry, because a failure to write the mark would fail the whole log.
+     * Writes the {@link IdleMark} if the log is idle. After a write that found no space, or a failed allocation, writes
+     * the mark only if the failure persists at the next retry, because a failure to write the mark would fail the whole
+     * log.
      */
     private void markIfIdle() {
         boolean isRefused = queue.shortage() != null || preallocation.hasFailed();

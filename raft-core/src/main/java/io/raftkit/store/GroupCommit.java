@@ -11,7 +11,8 @@ import java.util.List;
  * Makes queued writes durable, a batch at a time: passes them and the queued compaction to the log, syncs once, and
  * only then completes them.
  *
- * <p>Has no lock: the caller holds that of the {@link DiskWorker}, and runs the callbacks after releasing it.
+ * <p>Has no lock of its own: the caller holds the lock of the {@link DiskWorker}, and runs the callbacks after
+ * releasing it.
  */
 final class GroupCommit {
     private final WriteQueue queue;

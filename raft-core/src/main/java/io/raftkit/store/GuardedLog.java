@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * A {@link BlockingLog} that readers share with the {@link DiskWorker}.
  *
  * <p>Its lock guards the content of the log. It is held while the log changes, but not while it syncs, and by readers
- * unless the log allows concurrent reads. Only {@link #read} may be called without the lock of the {@link DiskWorker}.
+ * unless the log allows concurrent reads. Only {@link #read}, {@link #risks} and {@link #verifier} may be called
+ * without the lock of the {@link DiskWorker}.
  */
 public final class GuardedLog implements RiskSource, Verifiable {
     private final ReentrantLock content = new ReentrantLock();

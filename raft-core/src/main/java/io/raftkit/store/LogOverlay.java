@@ -28,7 +28,7 @@ final class LogOverlay {
     /** Small, because a host has an overlay for each of thousands of groups. */
     private static final int INITIAL_CAPACITY = 4;
 
-    /** For the same reason, {@link #trim} shrinks arrays that have grown beyond this size. */
+    /** {@link #trim} shrinks arrays that have grown beyond this size, because a host has thousands of overlays. */
     private static final int MAX_KEPT_CAPACITY = 256;
 
     /** Consecutive entries from {@code cut + 1} on. */
@@ -43,7 +43,9 @@ final class LogOverlay {
     /** Compacted up to here: truncations must not go below this index. */
     private long base;
 
-    /** Number of the last reset that is not durable yet, else 0. Until then, readers see nothing of the old log. */
+    /**
+     * Sequence number of the last reset while it is not durable, else 0. While set, readers see nothing of the old log.
+     */
     private long pendingReset;
 
     /** Counts truncations and resets. A concurrent read is valid only if this count did not change meanwhile. */
@@ -109,7 +111,9 @@ final class LogOverlay {
         return cut + entries.size();
     }
 
-    /** Adds a reset. */
+    /**
+     * Hides all entries and restarts the log after {@code lastIncluded}; {@code number} is the reset's sequence number.
+     */
     synchronized void reset(long number, LogId lastIncluded) {
         entries.clear();
         base = lastIncluded.index();
@@ -119,7 +123,7 @@ final class LogOverlay {
     }
 
     /**
-     * Refuses truncations up to {@code upTo} from now on.
+     * From now on, refuses truncations that would remove {@code upTo} or an earlier entry.
      *
      * @return whether there are entries to compact
      * @throws IllegalArgumentException if the log ends before {@code upTo}
@@ -134,7 +138,10 @@ final class LogOverlay {
         return isMore;
     }
 
-    /** Whether the {@link BlockingLog} has the entry at {@code index} once it got the writes up to {@code number}. */
+    /**
+     * Whether the {@link BlockingLog} has the entry at {@code index} once it has received the writes with sequence
+     * numbers up to {@code number}.
+     */
     synchronized boolean isInLog(long index, long number) {
         return pendingReset <= number && (index <= cut || writes[(int) (index - cut - 1)] <= number);
     }
@@ -158,7 +165,7 @@ final class LogOverlay {
         }
     }
 
-    /** Frees the memory that a burst of writes has needed, if all are durable. */
+    /** Frees the memory that a burst of writes has needed, if all entries are durable. */
     synchronized void trim() {
         if (entries.isEmpty() && writes.length > MAX_KEPT_CAPACITY) {
             entries.trimToSize();

@@ -15,7 +15,7 @@ public interface LogSpace {
     /** See {@link BlockingLog#usableBytes}. */
     OptionalLong usableBytes() throws IOException;
 
-    /** The space of a standalone node's log. */
+    /** A {@code LogSpace} that delegates to the methods of {@code log}. */
     static LogSpace of(BlockingLog log) {
         return new LogSpace() {
             @Override

@@ -7,7 +7,10 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.zip.CRC32C;
 
-/** Receives a snapshot by writing it like the node's own. An interrupted transfer leaves nothing to resume. */
+/**
+ * Receives a snapshot through an ordinary {@link SnapshotStore.Writer}. An interrupted transfer leaves nothing to
+ * resume.
+ */
 public final class NonResumablePartial implements SnapshotStore.Partial {
     private final Snapshot announced;
     private final SnapshotStore.Writer writer;

@@ -7,15 +7,15 @@ import java.io.IOException;
 /**
  * Lets the log prepare space for later writes, one part at a time, see {@link LogSpace#preallocate}.
  *
- * <p>Has no lock: only the disk loop changes the state, and it looks for more work after each change.
+ * <p>Has no lock: {@link #advance} runs only on the disk loop, and {@code state} is volatile.
  */
 final class Preallocation {
     private enum State {
-        /** Nothing to do, as far as is known: the next batch may change that. */
+        /** Nothing to do, as far as is known: the next batch of writes may change that. */
         DONE,
         /** There is more to do, also while no write is queued. */
         DUE,
-        /** It has failed, and waits for {@link Preallocation#retry}. */
+        /** The last step of preallocation has failed, and the next waits for {@link Preallocation#retry}. */
         FAILED
     }
 
@@ -35,7 +35,7 @@ final class Preallocation {
         return state == State.DUE;
     }
 
-    /** Whether the last part has failed, so that the next must wait for {@link #retry}. */
+    /** Whether the last step of preallocation has failed, so that the next step must wait for {@link #retry}. */
     boolean hasFailed() {
         return state == State.FAILED;
     }
@@ -44,7 +44,10 @@ final class Preallocation {
         state = State.DUE;
     }
 
-    /** Does the next part, and reports how much space the disk has. An exception does not fail the log. */
+    /**
+     * Does the next step of preallocation, and reports the free disk space at most once a second. An exception does not
+     * fail the log.
+     */
     void advance(LogSpace log, Context context) {
         measure(log, context);
         State next = State.FAILED;

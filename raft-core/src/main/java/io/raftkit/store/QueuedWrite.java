@@ -93,7 +93,7 @@ final class QueuedWrite extends CompletableFuture<Void> implements Runnable {
         }
     }
 
-    /** Makes this write report the duration of the sync that made it and others durable. */
+    /** Makes {@link #run} report {@code nanos}, the duration of the sync of this write's batch, to the listener. */
     void reportSync(DiskListener to, long nanos) {
         listener = to;
         syncNanos = nanos;

@@ -15,10 +15,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the queued writes of many replicas durable with one sync. Replicas take turns, each with a limit of bytes. A
- * replica whose write finds no space is parked, so that the others can still write terms and votes.
+ * Makes the queued writes of many replicas durable with one sync. Replicas are served round-robin, each up to a limit
+ * of bytes. A replica whose write finds no space is parked, so that the other replicas can still write terms and votes.
  *
- * <p>The caller holds the disk lock of the {@link SharedStore}, except for {@link #offer} and {@link #hasWork}.
+ * <p>The caller holds the {@code lock} of the {@link SharedStore}, except for {@link #offer} and {@link #hasWork}.
  */
 final class SharedCommit {
     /**

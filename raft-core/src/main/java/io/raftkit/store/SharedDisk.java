@@ -9,12 +9,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A recovered log of many replicas, whose methods may block. {@link SharedStore} adds a write queue for
- * each replica, fair scheduling among the replicas, and reports to the disk listeners.
+ * The recovered storage for the logs of many groups, each called a replica. Its methods may block. {@link SharedStore}
+ * adds a write queue for each replica, fair scheduling among the replicas, and reports to the disk listeners.
  *
  * <p>Each replica is a {@link BlockingLog} that allows concurrent reads. Its changes wait for the next {@link #sync},
- * which makes those of all replicas durable. It is compacted only while no change waits. All other calls come one at a
- * time, and not while changes wait. Exceptions mean what they mean for a {@link BlockingLog}.
+ * which makes those of all replicas durable. A replica is compacted only while there are no unsynced changes. All other
+ * calls come one at a time, and not while there are unsynced changes. Exceptions mean what they mean for a
+ * {@link BlockingLog}.
  */
 public interface SharedDisk extends LogSpace, IdleMark, Verifiable {
     /** Receives what {@link #preallocate} finds. */
@@ -29,16 +30,16 @@ public interface SharedDisk extends LogSpace, IdleMark, Verifiable {
         void shouldCompact(GroupId group);
     }
 
-    /** Called once, before {@link #preallocate}. */
+    /** Sets the receiver of events. Called once, before {@link #preallocate}. */
     void reportTo(Events events);
 
     /** The most bytes of entries that one sync should take. */
     long batchBytes();
 
-    /** The replicas with their incarnations. Called on any thread, at any time. */
+    /** The groups that have a log here, each with that log's {@link Incarnation}. Called on any thread, at any time. */
     Map<GroupId, Incarnation> replicas();
 
-    /** The replica of a group; null if there is none. Called on any thread, at any time. */
+    /** The log of a group; null if there is none. Called on any thread, at any time. */
     @Nullable
     BlockingLog replica(GroupId group);
 
@@ -51,7 +52,7 @@ public interface SharedDisk extends LogSpace, IdleMark, Verifiable {
     /** Makes the changes of all replicas durable. */
     void sync() throws IOException;
 
-    /** Whether a change of a file has failed, also one that {@link #preallocate} has made. */
+    /** Whether any change of a file has failed, including a change made by {@link #preallocate}. */
     boolean hasFailed();
 
     /** Releases all resources. */

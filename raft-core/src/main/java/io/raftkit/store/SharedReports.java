@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 /**
  * Passes reports about a shared disk to the host, and to the replicas that need them. All replicas are notified when
  * the state of the disk changes. Reports that recur cost nothing for each idle replica: the free space goes to a
- * replica with its next sync, and a full disk is repeated to a few replicas at a time.
+ * replica with its next sync, and the disk-full report is repeated to a few replicas at a time.
  *
  * <p>Thread-safe. Its monitor is not held while a listener runs.
  */
@@ -35,7 +35,7 @@ final class SharedReports implements DiskListener {
         this.callbacks = callbacks;
     }
 
-    /** Adds a replica, and returns whether that has added a callback. */
+    /** Adds a replica. If the disk is full, queues a disk-full report for the replica and returns true. */
     synchronized boolean add(SharedView view) {
         views.add(view);
         if (isFull) {

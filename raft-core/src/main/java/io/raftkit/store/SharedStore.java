@@ -28,9 +28,10 @@ import org.jspecify.annotations.Nullable;
  * Exposes the replicas of a {@link SharedDisk} as log stores, and implements everything in {@link SharedLog} except
  * recovery. One task on the disk loop commits a batch, then does a part of the disk's background work.
  *
- * <p>The disk lock is held while the disk changes, because replicas are created, removed and closed on any thread. It
- * is fair, so that these calls do not starve beside a busy disk loop. They hold it while their I/O runs
- * {@link Uninterrupted}. The monitor of {@code views} is taken after it, and is never held during I/O.
+ * <p>The disk lock, {@code lock}, is held while the disk changes, because replicas are created, removed and closed on
+ * any thread. It is fair, so that these calls do not starve beside a busy disk loop. These calls hold the lock while
+ * their I/O runs {@link Uninterrupted}. The monitor of {@code views} is taken after the disk lock, and is never held
+ * during I/O.
  */
 public final class SharedStore implements RiskSource {
     private final ReentrantLock lock = new ReentrantLock(true);
@@ -75,8 +76,8 @@ public final class SharedStore implements RiskSource {
     }
 
     /**
-     * Returns a replica's verifier. All replicas report corruption of the shared files, but only the replica that was
-     * opened first scans them.
+     * Returns a replica's verifier. All replicas report corruption of the shared files, but only the replica that has
+     * been open longest scans them.
      */
     Verifier verifierOf(SharedView view) {
         return new Verifier() {
@@ -205,7 +206,7 @@ public final class SharedStore implements RiskSource {
         scheduleDrain();
     }
 
-    /** A replica accepts writes from now on. */
+    /** Subscribes a recovered replica to reports about the disk. Throws if the store has failed or is closed. */
     void recovered(SharedView view) {
         checkUsable();
         if (reports.add(view)) {
@@ -280,7 +281,7 @@ public final class SharedStore implements RiskSource {
         scheduleDrain();
     }
 
-    /** Fails the queued and later writes of all replicas. Needs the disk lock. */
+    /** Fails the queued and later writes of all replicas. The caller holds {@code lock}. */
     private StorageException fail(Throwable cause) {
         StorageException reason = new StorageException(
                 "the shared log failed and takes no more writes: " + DiskSpace.explain(cause)
@@ -354,7 +355,10 @@ public final class SharedStore implements RiskSource {
         }
     }
 
-    /** Returns why writes have failed meanwhile; null if none has. */
+    /**
+     * Commits the queued writes and closes the disk. Returns the failure of either step; null if there was none, or if
+     * the store had failed before.
+     */
     private @Nullable StorageException closeAll() {
         boolean wasSound = failure == null;
         List<SharedView> open = openViews();
@@ -380,7 +384,10 @@ public final class SharedStore implements RiskSource {
                 .orElse(null);
     }
 
-    /** The disk's background work between batches. It continues while replicas wait for space, as it frees space. */
+    /**
+     * The disk's background work between batches. It continues while replicas wait for space, because it may free
+     * space.
+     */
     private final class Background implements LogSpace, SharedDisk.Events {
         @Override
         public boolean preallocate() throws IOException {

@@ -9,8 +9,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Group commit for blocking callers. While one thread makes a change, the others collect their items; then one of them
- * makes the next change for all. A single caller waits for no other. Thread-safe.
+ * Group commit for blocking callers. While one caller runs the {@link Change}, later callers queue their items; then
+ * one of those callers runs it for all queued items. A sole caller does not wait. Thread-safe.
  */
 public final class SharedSync<T> {
     /** Makes items durable. */
@@ -43,7 +43,10 @@ public final class SharedSync<T> {
         this.change = change;
     }
 
-    /** Returns when a change that began after this call has made the item durable. Keeps the interrupt status. */
+    /**
+     * Returns when a call of {@link Change#make} that began after this call has made the item durable. Keeps the
+     * interrupt status.
+     */
     public void perform(T item) throws IOException {
         if (!performTogether(item)) {
             change.make(List.of(item));

@@ -20,14 +20,17 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /**
- * An open replica of a {@link SharedStore}: it has its own write queue and overlay, but shares the store's disk task.
+ * The open log of one group in a {@link SharedStore}: it has its own {@link WriteQueue} and {@link LogOverlay}, but
+ * shares the store's disk task.
  */
 final class SharedView implements LogStore, RiskSource, Verifiable {
     final GroupId group;
     final WriteQueue queue;
     final GuardedLog log;
 
-    /** The writes that are in the shared batch. Guarded by the store's disk lock. */
+    /**
+     * This group's writes in the batch that {@link SharedCommit} is committing. Guarded by the store's {@code lock}.
+     */
     final WriteBatch batch = new WriteBatch();
 
     /** The free space that was last reported to this replica; used by {@link SharedReports}. */

@@ -4,8 +4,9 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a change of shared files on a brief thread of its own, while the caller waits. An interrupt during I/O closes a
- * {@link java.nio.channels.FileChannel} for all threads, and an application may interrupt its threads at any time.
+ * Runs a change of shared files on a short-lived thread of its own, while the caller waits. An interrupt during I/O
+ * closes a {@link java.nio.channels.FileChannel} for all threads, and an application may interrupt its threads at any
+ * time.
  */
 final class Uninterrupted implements Runnable {
     /** A change of files. */
@@ -20,7 +21,10 @@ final class Uninterrupted implements Runnable {
         this.step = step;
     }
 
-    /** Returns or throws when the step has done so. Keeps the interrupt status of the caller. */
+    /**
+     * Runs the step on a new thread, waits for it, and rethrows its exception. Keeps the interrupt status of the
+     * caller.
+     */
     static void perform(Step step) throws IOException {
         Uninterrupted task = new Uninterrupted(step);
         Thread thread = new Thread(null, task, "raftkit-shared-log", 0, false);

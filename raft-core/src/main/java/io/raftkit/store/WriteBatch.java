@@ -11,7 +11,7 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The queued writes that one sync makes durable. Not thread-safe; used for one batch after the other. */
+/** The queued writes that one sync makes durable. Not thread-safe; the object is reused for each batch. */
 final class WriteBatch {
     static final long MAX_BYTES = 8 << 20;
 
@@ -42,7 +42,7 @@ final class WriteBatch {
         return applied;
     }
 
-    /** Whether one of the applied writes is a reset, which may have freed space. */
+    /** Whether one of the writes that were passed to the log is a reset, which may have freed space. */
     boolean hasReset() {
         return hasReset;
     }
@@ -98,7 +98,10 @@ final class WriteBatch {
         }
     }
 
-    /** Queues the completion of the applied writes, which are now durable, and one report of the sync time. */
+    /**
+     * Queues the completion of the first {@link #applied()} writes, which are now durable, and one report of the sync
+     * time.
+     */
     void complete(DeferredCallbacks callbacks, DiskListener listener, long syncNanos) {
         if (applied > 0) {
             writes.get(0).reportSync(listener, syncNanos);
@@ -115,7 +118,7 @@ final class WriteBatch {
         }
     }
 
-    /** Ends the batch. */
+    /** Empties the batch for reuse. */
     void clear() {
         writes.clear();
         bytes = 0;

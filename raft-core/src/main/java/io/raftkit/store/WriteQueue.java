@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The writes and the compaction that wait for the disk loop, and whether the store accepts more.
  *
- * <p>Thread-safe. Its monitor guards all fields and is never held during I/O. The queue shares it with the state of the
- * store, so that no write is added after closing or a failure has emptied the queue.
+ * <p>Thread-safe. Its monitor guards all fields and is never held during I/O. The same monitor guards whether the store
+ * is open, closed or failed, so that no write is added after closing or a failure has emptied the queue.
  */
 public final class WriteQueue {
     private static final long MAX_WRITE_BYTES = 1 << 30;
@@ -90,7 +90,10 @@ public final class WriteQueue {
         return overlay;
     }
 
-    /** Whether there is work and no task for it. If so, the caller must start a task that calls {@link #endDrain}. */
+    /**
+     * Returns true if there is work for the disk loop and no task is scheduled for it yet. The caller must then
+     * schedule a task that does the work and calls {@link #endDrain}.
+     */
     synchronized boolean claimDrain(boolean isPreallocationDue) {
         boolean isWritable = shortage == null && (!writes.isEmpty() || isPreallocationDue);
         boolean isDue = !isDrainScheduled && acceptsWrites() && (isWritable || isCompactable(durableNumber));
@@ -115,7 +118,7 @@ public final class WriteQueue {
 
     /**
      * Removes and returns the pending compaction, if the log contains its last entry now that {@code batch} has been
-     * applied. Otherwise returns null.
+     * passed to the log. Otherwise returns null.
      */
     synchronized @Nullable LogId takeCompaction(WriteBatch batch) {
         if (!isCompactable(durableNumber + batch.applied())) {
@@ -126,12 +129,15 @@ public final class WriteQueue {
         return taken;
     }
 
-    /** Whether the pending compaction can run after write {@code number}. */
+    /** Whether a compaction is pending, and can run after the write with the sequence number {@code number}. */
     private boolean isCompactable(long number) {
         return compaction != null && overlay.isInLog(compaction.index(), number);
     }
 
-    /** The applied writes of {@code batch} are durable: readers find their entries in the log from now on. */
+    /**
+     * Records that the writes that {@code batch} has passed to the log are durable: readers find their entries in the
+     * log from now on.
+     */
     void durable(WriteBatch batch) {
         overlay.durable(advanceDurable(batch.applied()));
     }
@@ -217,7 +223,7 @@ public final class WriteQueue {
                 taken);
     }
 
-    /** Like {@link #fail}, with the error that writes get unless the queue has failed before. */
+    /** Like {@link #fail}, but the writes get {@code error} unwrapped, or the earlier failure if there was one. */
     synchronized void failWith(StorageException error, List<QueuedWrite> taken) {
         StorageException reason = failure != null ? failure : error;
         failure = reason;

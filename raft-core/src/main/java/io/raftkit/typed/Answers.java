@@ -37,7 +37,7 @@ final class Answers {
         return Bytes.wrap(encoded);
     }
 
-    /** The encoded result in an answer; throws an exception if there is none. */
+    /** The encoded result in an answer; throws if the answer is a refusal or {@link #LOST}. */
     static Bytes result(Bytes answer) {
         if (answer.isEmpty()) {
             throw new ResultLostException(

@@ -58,7 +58,7 @@ public interface Codec<T> {
     /**
      * Decodes a command that was checked by an earlier application version. Like {@link #decode}, but ignores unknown
      * fields at any depth, because this version must have removed them. Unknown types and enum constants are still
-     * rejected. Clients also decode results with this method, because a node may run another version.
+     * rejected. Clients also decode results with this method, because a node may run another application version.
      *
      * @throws IllegalArgumentException if the bytes do not encode such a value; the message names type and field
      */
@@ -67,10 +67,10 @@ public interface Codec<T> {
     }
 
     /**
-     * Decodes a command that was appended while the cluster was below feature level 2. This method must accept and
-     * reject exactly the same bytes, and return the same values, as this codec did with RaftKit releases before that
-     * level. Otherwise a log replay could apply a command that was originally rejected. Override it only if
-     * {@link #decode} has changed since then.
+     * Decodes a command that was appended while the cluster was below feature level 2 (a level is a version of
+     * RaftKit's own rules). This method must accept and reject exactly the same bytes, and return the same values, as
+     * this codec did with RaftKit releases before that level. Otherwise a log replay could apply a command that was
+     * originally rejected. Override it only if {@link #decode} has changed since then.
      *
      * <p>This method is also the fallback for queries and results that the other methods reject.
      *

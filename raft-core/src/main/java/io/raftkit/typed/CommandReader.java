@@ -52,7 +52,7 @@ final class CommandReader<C> implements RiskSource {
         return exclusively(() -> CommandScope.check(() -> codec.check(command)));
     }
 
-    /** Decodes with the strict rules for commands. Thread-safe. */
+    /** Calls {@link Codec#decode} in a {@link CommandScope}, which makes JSON codecs strict. Thread-safe. */
     C decode(Bytes command) {
         return strictly(() -> codec.decode(command));
     }
@@ -68,7 +68,7 @@ final class CommandReader<C> implements RiskSource {
 
     /**
      * Runs code that uses the codec {@code used}. Holds the lock unless both that codec and the command codec are
-     * thread-safe, because command checks and captured queries run on other threads.
+     * thread-safe, because command checks and two-step queries ({@code captureQuery}) run on other threads.
      */
     <T> T exclusively(Codec<?> used, Supplier<T> use) {
         if (isThreadSafe && used.isThreadSafe()) {
@@ -108,8 +108,9 @@ final class CommandReader<C> implements RiskSource {
     }
 
     /**
-     * Lists both fixes, the more likely one first. Once the cluster records schemas, a command with a new field is
-     * rejected before it reaches the log, so a removed field is the likely cause.
+     * Lists the fixes for a removed field and for a new field, the more likely fix first. Once the cluster records
+     * schemas, a command with a new field is rejected before it reaches the log, so a removed field is the likely
+     * cause.
      */
     private static String remedyWithinVersion(ApplyContext context) {
         String ifRemoved = "If you have removed the field, declare a higher applicationVersion";
@@ -162,7 +163,10 @@ final class CommandReader<C> implements RiskSource {
         }
     }
 
-    /** Omits the parser's message: it may quote the command, and users with only the monitor role can see risks. */
+    /**
+     * The risk for a skipped command. Omits the parser's message, which may quote the command, and users with only the
+     * monitor role can see risks.
+     */
     private static Risk skippedAt(ApplyContext context) {
         return new Risk(
                 Risk.Kind.STATE_IN_DOUBT,

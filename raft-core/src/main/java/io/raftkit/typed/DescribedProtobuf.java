@@ -116,7 +116,9 @@ final class DescribedProtobuf implements Described {
                 + (part == null ? number + " of " + owner.name() : owner.name() + "." + nameOf(part));
     }
 
-    /** Classifies an unknown field number: ignored if the message reserves the number, otherwise lost. */
+    /**
+     * Classifies an unknown field number: {@code IGNORED_FIELD} if the message reserves it, else {@code LOST_FIELD}.
+     */
     private static Change.Kind lossOf(Node message, String field) {
         int number = Integer.parseInt(field);
         boolean isReserved = Arrays.stream(message.detail().split(" ", -1))
@@ -272,7 +274,10 @@ final class DescribedProtobuf implements Described {
             }
         }
 
-        /** A field with its types for the reader and for this node. */
+        /**
+         * A field's type in the reader's schema, its type in this node's schema ({@code mine}), and its label in
+         * messages.
+         */
         private record Slot(Node type, Node mine, String place) {}
 
         private void field(Slot slot, int tag, int depth) throws IOException {

@@ -8,7 +8,7 @@ import java.util.Optional;
 final class Descriptions {
     private Descriptions() {}
 
-    /** A new description; empty if the codec cannot describe itself. */
+    /** Computes the schema of a JSON or protobuf codec; empty for other codecs, or if the schema cannot be derived. */
     static Optional<Described> of(Codec<?> codec) {
         if (codec instanceof JsonCodec<?> json) {
             return of(json.mapped());

@@ -15,13 +15,13 @@ import java.time.Duration;
  * @param <R> the result type of commands and queries
  */
 public interface DurableTypedStateMachine<C, Q, R> extends TypedStateMachine<C, Q, R> {
-    /** The position that was stored with the state on disk. See {@link DurableStateMachine#position}. */
+    /** The bytes that the last {@link #commit} stored with the state. See {@link DurableStateMachine#position}. */
     Bytes position();
 
     /** Ends a transaction, and stores {@code position} in it. See {@link DurableStateMachine#commit}. */
     Commit commit(Bytes position);
 
-    /** Whether the state should be committed now. See {@link DurableStateMachine#isCommitDue}. */
+    /** Whether the node should call {@link #commit} now. See {@link DurableStateMachine#isCommitDue}. */
     default boolean isCommitDue() {
         return false;
     }

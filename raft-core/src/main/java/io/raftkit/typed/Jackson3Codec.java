@@ -13,7 +13,7 @@ public final class Jackson3Codec {
 
     /**
      * A codec for a record, a sealed interface of records, or a simple type such as {@code Long}. The codec uses a copy
-     * of the mapper, and adds support for missing types to that copy.
+     * of the mapper, and extends that copy for types that the mapper does not support.
      *
      * @throws IllegalArgumentException if values of the type could never be read; the message names the field
      */

@@ -87,7 +87,7 @@ import java.lang.reflect.Type;
  *
  * <p>Commands that were appended below feature level 2 are read by your mapper as it is, or by a default mapper if you
  * passed none. The default mapper refuses nested sealed interfaces, {@code Bytes}, {@code java.time} and optionals,
- * iterates sets by hash code, and accepts 1,000 levels.
+ * iterates sets by hash code, and accepts 1,000 levels of nesting.
  */
 public final class JsonCodec<T> implements Codec<T> {
     // This class must load, and its callers must compile, with only one Jackson version on the class path. So it only
@@ -117,7 +117,7 @@ public final class JsonCodec<T> implements Codec<T> {
     /**
      * A codec with your own mapper of Jackson 2; for Jackson 3, see {@link Jackson3Codec}. Configure the mapper before
      * the codec's first use, which throws {@link IllegalStateException} if the mapper cannot create the type. The codec
-     * does not modify the mapper: it adds support for missing types to a copy.
+     * does not modify the mapper: it extends a copy for types that the mapper does not support.
      *
      * @throws IllegalArgumentException if values of the type would change in a round trip; the message names the field
      */

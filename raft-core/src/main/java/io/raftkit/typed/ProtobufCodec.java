@@ -31,9 +31,9 @@ import java.util.Objects;
  * them. A field whose number is {@code reserved} counts as removed, and is dropped. Extensions count as unknown.
  * Messages nest at most 100 deep.
  *
- * <p>An unknown field is dropped only if an earlier version of the application has checked the command. A message with
- * a {@code oneof} that is not set is refused if it has an unknown or reserved field, which may be a removed kind of
- * command. An unknown enum value is always refused.
+ * <p>Any other unknown field is dropped only if an earlier version of the application has checked the command. A
+ * message with a {@code oneof} that is not set is refused if it has an unknown or reserved field, which may be a
+ * removed kind of command. An unknown enum value is always refused.
  */
 public final class ProtobufCodec<T extends Message> implements Codec<T> {
     /** The maximum nesting depth. It must not change, because all nodes must accept the same commands. */

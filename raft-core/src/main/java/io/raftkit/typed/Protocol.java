@@ -45,7 +45,10 @@ import java.util.function.Supplier;
  *     different type
  */
 public record Protocol<C, Q, R>(Codec<C> commands, Codec<Q> queries, Codec<R> results) {
-    /** The state machine for a node. It is a {@link DurableStateMachine} if {@code machine} is durable. */
+    /**
+     * The state machine for a node. It is a {@link DurableStateMachine} if {@code machine} is a
+     * {@link DurableTypedStateMachine}.
+     */
     public StateMachine stateMachine(TypedStateMachine<C, Q, R> machine) {
         return stateMachine(machine, ownQueries(), machine::query, machine::captureQuery);
     }
@@ -53,7 +56,7 @@ public record Protocol<C, Q, R>(Codec<C> commands, Codec<Q> queries, Codec<R> re
     /**
      * Like {@link #stateMachine(TypedStateMachine)}, for queries whose result type differs from that of commands.
      *
-     * @param answer is called instead of {@link TypedStateMachine#query}, by the same rules
+     * @param answer is called instead of {@link TypedStateMachine#query}, and must follow that method's rules
      */
     public <P, A> StateMachine stateMachine(
             TypedStateMachine<C, Q, R> machine, Queries<P, A> queries, Function<P, A> answer) {
@@ -63,7 +66,7 @@ public record Protocol<C, Q, R>(Codec<C> commands, Codec<Q> queries, Codec<R> re
     /**
      * Like {@link #stateMachine(TypedStateMachine, Queries, Function)}, with slow queries in two steps.
      *
-     * @param capture is called instead of {@link TypedStateMachine#captureQuery}, by the same rules
+     * @param capture is called instead of {@link TypedStateMachine#captureQuery}, and must follow that method's rules
      */
     public <P, A> StateMachine stateMachine(
             TypedStateMachine<C, Q, R> machine,
@@ -96,8 +99,8 @@ public record Protocol<C, Q, R>(Codec<C> commands, Codec<Q> queries, Codec<R> re
 
     /**
      * Like {@link #connect(RaftAccess)}, with this timeout for all sessions of the client instead of a minute. If the
-     * client crashes, its command handles stay valid until this timeout expires. See {@link Session#open(RaftAccess,
-     * Duration)}.
+     * client crashes, the handles of its commands (see {@link TypedClient#ask}) stay valid until this timeout expires.
+     * See {@link Session#open(RaftAccess, Duration)}.
      */
     public CompletableFuture<TypedClient<C, Q, R>> connect(RaftAccess access, Duration sessionTimeout) {
         return connect(access, () -> Session.open(access, sessionTimeout));

@@ -90,8 +90,8 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, SchemaP
     }
 
     /**
-     * Encodes a result. An encoding failure is reported as a lost result: the command has already changed the state, so
-     * it cannot be rejected, and the state is correct, so the node need not stop.
+     * Encodes a result. An encoding failure is answered with {@link Answers#LOST}: the command has already changed the
+     * state, so it cannot be rejected, and the state is correct, so the node need not stop.
      */
     private Bytes answer(ApplyContext context, R result) {
         try {
@@ -120,7 +120,10 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, SchemaP
         return queries.capture(query);
     }
 
-    /** Encodes under the lock for command checks, because the codecs may share a non-thread-safe serializer. */
+    /**
+     * Encodes a result through {@link CommandReader#exclusively}, because the codecs may share a non-thread-safe
+     * serializer.
+     */
     private <T> Bytes done(Codec<T> codec, T result) {
         return Answers.done(commands.exclusively(codec, () -> codec.encode(result)));
     }

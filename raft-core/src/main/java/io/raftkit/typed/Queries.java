@@ -24,7 +24,10 @@ public record Queries<Q, A>(Codec<Q> queries, Codec<A> answers) {
         return decodeOrLegacy(answers, answers::decodeEarlier, Answers.result(encoded));
     }
 
-    /** Falls back to the legacy decoder. Leniency is safe here: queries and results cannot make replicas diverge. */
+    /**
+     * Tries {@code decode}, then {@link Codec#decodeLegacy}. Leniency is safe here: queries and results cannot make
+     * replicas diverge.
+     */
     private static <T> T decodeOrLegacy(Codec<T> codec, Function<Bytes, T> decode, Bytes encoded) {
         try {
             return decode.apply(encoded);

@@ -8,7 +8,8 @@ import java.lang.annotation.Target;
 
 /**
  * The version of the application that introduces a type, a field or an enum constant of commands. A command that uses
- * it is refused until all members have declared that version by {@code RaftNodeBuilder.applicationVersion}.
+ * the annotated element is refused until all members have declared that version by
+ * {@code RaftNodeBuilder.applicationVersion}.
  *
  * <pre>{@code
  * record Deposit(String account, long amount, @Since(2) String note) implements Command {}

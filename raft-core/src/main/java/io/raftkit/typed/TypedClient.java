@@ -54,16 +54,17 @@ public final class TypedClient<C, Q, R> implements AutoCloseable {
     }
 
     /**
-     * Blocks until there is a session with room for the command, then proposes it. See {@link Session#proposeWhenRoom}.
-     * Stop a bulk load at the first future that fails: after an expiry, later commands go into a new session.
+     * Blocks until there is a session whose queue has capacity for the command, then proposes it. See
+     * {@link Session#proposeWhenRoom}. Stop a bulk load at the first future that fails: after an expiry, later commands
+     * go into a new session.
      */
     public CompletableFuture<R> proposeWhenRoom(C command) throws InterruptedException {
         return result(sessions.proposeWhenRoom(protocol.command(command)));
     }
 
     /**
-     * Assigns a handle to a command without sending the command. Completes as soon as a session is open. The command
-     * belongs to that session. See {@link Session#prepare}.
+     * Assigns a handle (an id for {@link #ask}) to a command without sending the command. Completes as soon as a
+     * session is open. The command belongs to that session. See {@link Session#prepare}.
      */
     public CompletableFuture<PreparedCommand<R>> prepare(C command) {
         Bytes encoded = protocol.command(command);
@@ -93,7 +94,10 @@ public final class TypedClient<C, Q, R> implements AutoCloseable {
         };
     }
 
-    /** Looks up the outcome of a command by its handle, even from another process. See {@link Session#ask}. */
+    /**
+     * Looks up the outcome of a command by its {@linkplain PreparedCommand#handle handle}, even from another process.
+     * See {@link Session#ask}.
+     */
     public CompletableFuture<R> ask(Bytes handle, Duration maxWait) {
         return result(Session.ask(access, handle, maxWait));
     }

@@ -14,7 +14,10 @@ final class TypedQueries<Q, A> {
     /** Keeps codecs that are not thread-safe from running at the same time. */
     private final CommandReader<?> commands;
 
-    /** The last query that the application declined to capture, kept so that {@link #answer} need not decode again. */
+    /**
+     * The last query for which the application returned no {@link QueryCapture}, kept so that {@link #answer} need not
+     * decode again.
+     */
     private @Nullable Decoded<Q> declined;
 
     TypedQueries(ProtocolStateMachine.Answering<Q, A> by, CommandReader<?> commands) {

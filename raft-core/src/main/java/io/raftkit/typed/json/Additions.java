@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param keys the types that the mapper cannot handle as map keys
  * @param optionals whether the mapper cannot handle optionals
  * @param zones whether to write and keep offsets and zones, which Jackson's own formats replace by UTC
- * @param types the additions for the types of one codec
+ * @param types what the {@link TypeAnalysis} found for the types of one codec
  * @param isStrict whether the rules for commands replace the mapper's own leniency
  */
 record Additions(

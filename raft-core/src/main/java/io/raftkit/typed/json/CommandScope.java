@@ -26,7 +26,7 @@ public final class CommandScope {
 
     /**
      * Runs code that checks a new command. A check is stricter than decoding, except while an entry is being applied:
-     * then all releases must behave identically.
+     * then all RaftKit releases must behave identically.
      */
     public static <T> T check(Supplier<T> decoder) {
         return isEntered() ? decoder.get() : enter(ApplyScope.isEntered() ? Purpose.READ : Purpose.CHECK, decoder);

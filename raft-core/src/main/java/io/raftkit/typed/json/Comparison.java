@@ -23,7 +23,7 @@ final class Comparison {
     private final List<Field> lostFields = new ArrayList<>();
     private final List<Field> gainedFields = new ArrayList<>();
 
-    /** A name in a record of the later schema. */
+    /** A field, subtype or constant {@code name} of the type {@code owner} in the later schema. */
     private record Field(Node owner, String name) {}
 
     private Comparison(Schema earlier, Schema later, boolean isState) {
@@ -43,7 +43,7 @@ final class Comparison {
         return List.copyOf(comparison.changes);
     }
 
-    /** Describes a field, subtype or constant for a message. */
+    /** Describes a field, subtype or constant for an error message. */
     static String part(Node owner, String name) {
         return switch (owner.kind()) {
             case UNION -> "the type " + name + " of " + owner.name();
@@ -112,7 +112,7 @@ final class Comparison {
                         .keySet()
                         .forEach(name -> compare(
                                 earlier.typeOf(old, name), later.typeOf(now, name), "the " + name + " of " + place));
-                visited.remove(List.of(old, now)); // another field may have the same container
+                visited.remove(List.of(old, now)); // another field may have the same collection type
             }
         }
     }
@@ -192,8 +192,8 @@ final class Comparison {
     }
 
     /**
-     * Reports a conflict if a removed field reappears in another record. In a state, any record counts. Command types
-     * are independent of each other, so for commands one record must directly contain the other.
+     * Reports a conflict if a removed field reappears in another record. In the schema of a state, any record counts.
+     * Command types are independent of each other, so for commands one record must directly contain the other.
      */
     private void findMove(Field lost) {
         for (Field gained : gainedFields) {

@@ -63,7 +63,7 @@ public final class Contents {
                 .filter(field -> !field.isSynthetic());
     }
 
-    /** Empty if the field is null or not accessible. */
+    /** The value of {@code field} in {@code owner}; empty if the value is null or the field is not accessible. */
     public static Optional<Object> get(Field field, Object owner) {
         try {
             return field.trySetAccessible() ? Optional.ofNullable(field.get(owner)) : Optional.empty();

@@ -17,7 +17,7 @@ final class DecodingContext {
     private final BiPredicate<Class<?>, String> ignores;
     private int version;
 
-    /** {@code written} returns the names that the mapper without additions writes for a class. */
+    /** {@code written} returns the JSON field names that the mapper without {@link Additions} writes for a class. */
     DecodingContext(Function<Class<?>, Set<String>> written, BiPredicate<Class<?>, String> ignores) {
         this.written = written;
         this.ignores = ignores;

@@ -5,11 +5,17 @@ import java.util.function.Supplier;
 
 /** The kind of value that a thread is encoding. Thread-local, so that it reaches JSON codecs inside other codecs. */
 public enum EncodingMode {
-    /** Any other value. Encoded as in release 0.3.0 unless that loses data, because stores compare encoded bytes. */
+    /**
+     * A value that is neither a {@link #COMMAND} nor an {@link #EARLIER_RESULT}. Encoded as in release 0.3.0 unless
+     * that loses data, because stores compare encoded bytes.
+     */
     VALUE,
     /** A command. Empty fields marked with {@code Since} are omitted, so that earlier versions can read it. */
     COMMAND,
-    /** A result below feature level 3. Encoded exactly as in release 0.3.0, whose nodes compare results with ours. */
+    /**
+     * The result of a command that was appended below feature level 3. Encoded exactly as in release 0.3.0, because
+     * nodes of that release may compare their results with this node's.
+     */
     EARLIER_RESULT;
 
     private static final ThreadLocal<EncodingMode> CURRENT = ThreadLocal.withInitial(() -> VALUE);

@@ -10,10 +10,10 @@ import java.util.Set;
  * @param untagged sealed types whose values the mapper would write without the name of their class
  * @param subtypes subtypes of sealed types that the mapper does not know
  * @param getters methods of records that look like getters, but belong to no component
- * @param unwritableKeys keys of maps whose {@code toString()}, which the mapper would write, does not read back
+ * @param unwritableKeys classes of map keys whose {@code toString()}, which the mapper would write, does not read back
  * @param hasNewFields whether a field has {@code Since}, and so may be missing
  * @param unreadable an error message for each field or subtype that Jackson cannot create
- * @param hollow classes with fields of which the mapper can set none
+ * @param hollow the names of classes that have fields, but none that the mapper can set
  * @param unmapped classes with fields that a command may lose
  * @param hasBitSets whether the type contains a {@code BitSet} for which the mapper has no format
  */

@@ -45,7 +45,10 @@ final class Format<T> {
     private final Map<Class<?>, Set<String>> written = new ConcurrentHashMap<>();
     private @Nullable Schema schema;
 
-    /** A value, the application version that it needs, and whether a strict format has read it. */
+    /**
+     * A value, the application version that it needs, and whether the format that read it has
+     * {@link Additions#isStrict} set.
+     */
     record Read<T>(T value, int version, boolean isStrict) {}
 
     Format(Type type, Mapper legacy, Additions additions, boolean isStandard) {
@@ -96,7 +99,10 @@ final class Format<T> {
         return encoded;
     }
 
-    /** Rejects a new command that would lose a field. Skipped inside {@code apply}, where all releases must agree. */
+    /**
+     * Rejects a new command that would lose a field. Skipped inside {@code apply}, where all RaftKit releases must
+     * behave identically.
+     */
     void refuseToSendLosses(T value, Bytes encoded) {
         if (roundTrip.mayLose(value) && EncodingMode.COMMAND.isCurrent() && !ApplyScope.isEntered()) {
             roundTrip.checkSent(value, encoded, () -> read(encoded, false).value());
@@ -185,7 +191,9 @@ final class Format<T> {
         });
     }
 
-    /** Refuses a new command that was read as {@code value}, but has lost a field or a fraction. */
+    /**
+     * Refuses a new command if decoding it as {@code value} has dropped a field, or truncated a number such as 5.99.
+     */
     void refuseLosses(Bytes encoded, T value) {
         if (roundTrip.mayLose(value)) {
             roundTrip.checkReceived(encoded, value);
@@ -271,7 +279,7 @@ final class Format<T> {
         return written.computeIfAbsent(owner, each -> legacy.shape(each).writtenNames());
     }
 
-    /** Decodes with the original mapper, without additions. */
+    /** Decodes with the original mapper, without {@link Additions}. */
     T decodeLegacy(Bytes encoded) {
         return withEnoughStack(encoded, () -> readLegacy(encoded));
     }

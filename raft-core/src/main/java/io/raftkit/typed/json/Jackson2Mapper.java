@@ -25,7 +25,7 @@ import java.lang.reflect.Type;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A mapper of Jackson 2. */
+/** The {@link Mapper} that wraps an {@code ObjectMapper} of Jackson 2. */
 public final class Jackson2Mapper extends Mapper {
     private final ObjectMapper json;
     private final boolean isUnlimited;
@@ -35,12 +35,15 @@ public final class Jackson2Mapper extends Mapper {
         this.json = json;
     }
 
-    /** A user's mapper, which is never changed. */
+    /** Wraps the application's mapper, which RaftKit never modifies. */
     public static Mapper of(ObjectMapper json) {
         return new Jackson2Mapper(json, false);
     }
 
-    /** The mapper that reads commands below feature level 2. Its settings must not change. */
+    /**
+     * The default mapper. Its settings must not change, because it reads, without {@link Additions}, the commands that
+     * were appended below feature level 2.
+     */
     public static Mapper standard(Type type) {
         JsonMapper.Builder builder = JsonMapper.builder();
         Class<?> raw = TypeFactory.rawClass(type);

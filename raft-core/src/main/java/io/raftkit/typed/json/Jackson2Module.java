@@ -135,7 +135,7 @@ final class Jackson2Module extends SimpleModule {
         });
     }
 
-    /** The version of the field that a member reads or writes. */
+    /** The {@link Since} version of the field that a getter, field or parameter stands for; 0 if there is none. */
     static int since(Annotated annotated) {
         int parameter = annotated instanceof AnnotatedParameter each ? each.getIndex() : -1;
         return annotated instanceof AnnotatedMember member
@@ -143,7 +143,7 @@ final class Jackson2Module extends SimpleModule {
                 : 0;
     }
 
-    /** Applies the additions by presenting them to Jackson as annotations on the application's types. */
+    /** Applies the {@link Additions} by presenting them to Jackson as annotations on the application's types. */
     private final class Rules extends NopAnnotationIntrospector {
         @Override
         public @Nullable TypeResolverBuilder<?> findTypeResolver(
@@ -321,7 +321,10 @@ final class Jackson2Module extends SimpleModule {
         }
     }
 
-    /** Records the version that each decoded value needs. A field with {@code Since} counts even if it is null. */
+    /**
+     * Records the application version that each decoded value needs. A field with {@code Since} counts even if it is
+     * null.
+     */
     private static final class Versioned extends DelegatingDeserializer {
         private final Versions versions;
         private final boolean isField;

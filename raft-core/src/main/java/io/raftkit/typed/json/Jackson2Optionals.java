@@ -25,7 +25,7 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Optionals as their value or null, like Jackson 3. Jackson 2 needs a further library for that. */
+/** Makes Jackson 2 read and write an optional as its value or null, as Jackson 3 does without an extra library. */
 final class Jackson2Optionals {
     private record Kind(Class<?> content, Object empty, Function<Object, Object> wrap, Function<Object, Object> get) {
         JavaType content(MapperConfig<?> config, JavaType type) {

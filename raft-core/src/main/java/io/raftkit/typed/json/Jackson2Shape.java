@@ -184,7 +184,7 @@ record Jackson2Shape(ObjectMapper json, JavaType type) implements Shape {
         return fields;
     }
 
-    /** A record's constructor has parameters also for the components that Jackson ignores. */
+    /** The property names that Jackson ignores when reading. A record's constructor still has parameters for them. */
     @Override
     public Set<String> ignoredNames() {
         BeanDescription bean = json.getDeserializationConfig().introspect(type);

@@ -33,7 +33,7 @@ import tools.jackson.databind.jsontype.TypeSerializer;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.type.TypeFactory;
 
-/** A mapper of Jackson 3. */
+/** The {@link Mapper} that wraps an {@code ObjectMapper} of Jackson 3. */
 public final class Jackson3Mapper extends Mapper {
     private final ObjectMapper json;
 
@@ -49,7 +49,7 @@ public final class Jackson3Mapper extends Mapper {
         this.origin = origin;
     }
 
-    /** A user's mapper. */
+    /** Wraps the application's mapper. */
     public static Mapper of(ObjectMapper json) {
         return new Jackson3Mapper(json, json, null);
     }

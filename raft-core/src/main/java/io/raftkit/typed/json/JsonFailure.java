@@ -3,7 +3,7 @@ package io.raftkit.typed.json;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A failure of either Jackson, with a short message. */
+/** An exception of Jackson 2 or Jackson 3, wrapped with a short message. */
 final class JsonFailure extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -34,7 +34,7 @@ final class JsonFailure extends Exception {
                 : classOf(owner).getSimpleName() + "." + shortened(name);
     }
 
-    /** Jackson gives the owner of a field as a class or as an instance. */
+    /** The class of a field's owner, which Jackson gives as a class or as an instance. */
     static Class<?> classOf(Object owner) {
         return owner instanceof Class<?> type ? type : owner.getClass();
     }

@@ -38,7 +38,7 @@ final class LossyReadDetector {
         return found;
     }
 
-    /** The fields in which both schemas truncate a fraction to an integer. */
+    /** The fields in which both the reader's and this node's schema truncate a fraction to an integer. */
     Set<String> fractions() {
         return fractions;
     }
@@ -47,7 +47,7 @@ final class LossyReadDetector {
         return unknown;
     }
 
-    /** Whether any object of the type has the field. */
+    /** Whether any JSON object of this type in the examined value has the field. */
     boolean hasSeen(Node type, String field) {
         return seen.getOrDefault(type, Set.of()).contains(field);
     }

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *                                                                  format for commands below feature level 2
  * </pre>
  *
- * <p>A snapshot that these refuse is tried without Jackson's limits of length, and then with {@link SnapshotFields}.
+ * <p>A snapshot that all three formats refuse is tried without Jackson's limits of length, and then with
+ * {@link SnapshotFields}.
  */
 public final class MappedCodec<T> implements Codec<T> {
     private final Type type;
@@ -64,7 +65,7 @@ public final class MappedCodec<T> implements Codec<T> {
         }
     }
 
-    /** A codec with the standard mapper of either Jackson. */
+    /** A codec for {@link Jackson2Mapper#standard} or {@link Jackson3Mapper#standard}, the default mappers. */
     public static <T> Codec<T> standard(Type type, Mapper mapper) {
         return new MappedCodec<>(type, mapper, () -> Additions.ALL, new Format<T>(type, mapper, Additions.ALL, true));
     }

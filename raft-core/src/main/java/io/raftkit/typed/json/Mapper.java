@@ -6,7 +6,7 @@ import java.lang.reflect.Type;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** An {@code ObjectMapper} of either Jackson. */
+/** Wraps an {@code ObjectMapper} of Jackson 2 or Jackson 3. */
 public abstract sealed class Mapper permits Jackson2Mapper, Jackson3Mapper {
     /** A mix-in that adds the name of the record to the values of a sealed interface. */
     @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, property = "type")
@@ -46,10 +46,14 @@ public abstract sealed class Mapper permits Jackson2Mapper, Jackson3Mapper {
     /** A copy with the same settings. */
     abstract Mapper copy();
 
-    /** A copy that reads all keys, and texts and numbers of any length. */
+    /**
+     * A copy that reads keys, strings and numbers of any length, and keys with hash collisions or unpaired surrogates.
+     */
     abstract Mapper unlimited();
 
-    /** A copy with the additions. If they are strict, it refuses unknown fields, types and enum constants. */
+    /**
+     * A copy with the {@link Additions}. If they are strict, the copy refuses unknown fields, types and enum constants.
+     */
     abstract Mapper with(Additions additions);
 
     /** Writes a value by its declared type. */
@@ -59,7 +63,8 @@ public abstract sealed class Mapper permits Jackson2Mapper, Jackson3Mapper {
     abstract @Nullable Object read(Type type, Bytes encoded) throws JsonFailure;
 
     /**
-     * Reads a value and rejects trailing tokens. A mapper with additions consults the current {@link DecodingContext}.
+     * Reads a value and rejects trailing tokens. A mapper with {@link Additions} consults the current
+     * {@link DecodingContext}.
      */
     abstract @Nullable Object readWhole(Type type, Bytes encoded) throws JsonFailure;
 

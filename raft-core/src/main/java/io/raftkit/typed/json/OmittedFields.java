@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
 final class OmittedFields {
     private static final ThreadLocal<@Nullable OmittedFields> CURRENT = new ThreadLocal<>();
 
-    /** Above this size, a snapshot gets the costly round trip only for fields that the active version does not know. */
+    /**
+     * Above this size, a snapshot gets the costly round trip only for fields newer than the cluster's active
+     * application version.
+     */
     private static final int LONG_SNAPSHOT_BYTES = 1 << 16;
 
     private static final Set<Object> EMPTY =
@@ -63,7 +66,10 @@ final class OmittedFields {
                     && current.omits.test(new Candidate(this, isUnset));
         }
 
-        /** Whether this field is being written to a snapshot while the active version is older than the field. */
+        /**
+         * Whether this field is being written to a snapshot while the cluster's active application version is older
+         * than the field.
+         */
         private boolean isAhead() {
             SnapshotScope scope = SnapshotScope.current();
             return scope != null
@@ -81,7 +87,10 @@ final class OmittedFields {
         this.omits = omits;
     }
 
-    /** {@code reader} returns null if it refuses the bytes. */
+    /**
+     * Encodes {@code value} without the fields that can be omitted. {@code reader} returns null if it refuses the
+     * bytes.
+     */
     static <T> Bytes encode(T value, Function<T, Bytes> writer, Function<Bytes, @Nullable T> reader) {
         Set<Candidate> candidates = new LinkedHashSet<>();
         Bytes full = write(value, writer, each -> {

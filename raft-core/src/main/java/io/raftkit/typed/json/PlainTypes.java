@@ -27,8 +27,8 @@ final class PlainTypes {
             Set.of(String.class, Boolean.class, Integer.class, Long.class, Double.class, UUID.class);
 
     /**
-     * Types that are plain only for reading, where Jackson creates JDK classes. A value that is written may be an
-     * instance of an application's subclass.
+     * Types that run no application code when they are read, because Jackson creates JDK classes. A value that is
+     * written, however, may be an instance of an application's subclass.
      */
     private static final Set<Class<?>> OPEN =
             Set.of(List.class, Set.class, Map.class, Optional.class, BigDecimal.class, BigInteger.class);
