@@ -58,7 +58,7 @@ final class Changes {
      */
     private long generation;
 
-    /** The last copy, until the next change. */
+    /** The cached result of {@link #copy()}; null after a change. */
     private @Nullable Changes copy;
 
     /** A key and its value, which is null if the key was deleted. */
@@ -172,7 +172,7 @@ final class Changes {
         return slot < 0 ? null : new Change(key, copyOf(valueAt(leaves[leaf][2 * slot + 1])));
     }
 
-    /** The first change in a span; null if it has none. */
+    /** The first change in a {@link Span}, in the span's direction; null if there is none. */
     synchronized @Nullable Change first(Span span) {
         byte[] bound = span.isDescending() ? span.end() : span.first();
         int leaf = leafCount - 1;
@@ -217,7 +217,7 @@ final class Changes {
         return gaps.skip(span);
     }
 
-    /** Visits the last change of each key, in ascending order. Only after the last {@link #add}: it takes no lock. */
+    /** Visits the last change of each key, in key order. Takes no lock, so call it only after the last {@link #add}. */
     <E extends Exception> void forEach(Visitor<E> visitor) throws E {
         for (int leaf = 0; leaf < leafCount; leaf++) {
             for (int slot = 0; slot < sizes[leaf]; slot++) {
@@ -242,7 +242,7 @@ final class Changes {
         return low;
     }
 
-    /** The slot of a key, or the complement of the slot at which it belongs. */
+    /** The position of a key in a leaf; if absent, the bitwise complement of the position at which to insert it. */
     private int slotOf(int leaf, long prefix, byte[] key) {
         long[] pairs = leaves[leaf];
         int low = 0;

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 
-/** The files of a checkpoint as {@link StateFiles}. RocksDB never changes a table file, so those are linked. */
+/** The files of a RocksDB checkpoint as {@link StateFiles}. RocksDB never changes a table file, so those are linked. */
 final class CheckpointCapture implements Capture {
     private final PendingCheckpoint checkpoint;
 

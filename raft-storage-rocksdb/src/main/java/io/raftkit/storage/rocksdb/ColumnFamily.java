@@ -20,7 +20,7 @@ public final class ColumnFamily {
         /** The current content. */
         View view();
 
-        /** Puts a value, or deletes the key if that is null. */
+        /** Puts a value, or deletes the key if {@code value} is null. */
         default void change(String family, Bytes key, @Nullable Bytes value) {
             throw new UnsupportedOperationException("a frozen state cannot be changed");
         }

@@ -206,7 +206,7 @@ final class Database implements AutoCloseable {
         });
     }
 
-    /** Releases a version after the reads that use it. Does nothing if the database is closed. */
+    /** Releases a RocksDB snapshot, after waiting for the reads that use it. Does nothing if the database is closed. */
     void release(Version version) {
         lock.readLock().lock();
         version.lock.writeLock().lock();
@@ -230,7 +230,7 @@ final class Database implements AutoCloseable {
         return read(null, () -> db.getAggregatedLongProperty("rocksdb.live-sst-files-size"));
     }
 
-    /** Writes a transaction to the memtables, atomically and without the write-ahead log. */
+    /** Writes a {@link Transaction} to the memtables, atomically and without the write-ahead log. */
     void write(Transaction transaction) throws IOException {
         requireRoom(transaction.bytes() + SPARE_BYTES);
         createMissing(transaction.families().keySet());
@@ -331,7 +331,7 @@ final class Database implements AutoCloseable {
     }
 
     /**
-     * Creates a directory with links to the table files, and copies of the few others.
+     * Creates a RocksDB checkpoint in {@code target}: links to the table files, and copies of the few other files.
      *
      * @return the CRC32C of table files by name. A very short-lived file may be missing
      */
@@ -448,7 +448,7 @@ final class Database implements AutoCloseable {
         }
     }
 
-    /** Waits for running calls. Does not flush. */
+    /** Closes the database once running calls have returned. Does not flush. */
     @Override
     public void close() {
         lock.writeLock().lock();

@@ -23,7 +23,7 @@ public final class FrozenState implements AutoCloseable {
         });
     }
 
-    /** Lets RocksDB drop the values that were replaced since. */
+    /** Releases this view, so that RocksDB can drop the old values that only this view needed. */
     @Override
     public void close() {
         if (isClosed.compareAndSet(false, true)) {

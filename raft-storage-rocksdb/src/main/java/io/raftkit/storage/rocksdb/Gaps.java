@@ -14,7 +14,7 @@ final class Gaps {
     /** Puts split gaps. At this number of gaps, the cache is cleared to bound memory; scans then fill it again. */
     private static final int MAX_SPLIT_GAPS = 4096;
 
-    /** By their first keys. Gaps are not empty, and neither overlap nor touch. */
+    /** The key ranges known to be empty, by their first keys. Gaps are not empty, and neither overlap nor touch. */
     private final NavigableMap<byte[], Span> gaps = new TreeMap<>(Arrays::compareUnsigned);
 
     /** If a scan of {@code span} would start inside a gap, returns the span without that gap. */
@@ -78,7 +78,7 @@ final class Gaps {
         return gap != null && gap.contains(key) ? gap : null;
     }
 
-    /** The gap that contains a key, or ends directly before it. */
+    /** The gap that contains {@code key}, or whose exclusive end is {@code key}; null if there is none. */
     private @Nullable Span reaching(byte[] key) {
         Span gap = valueOf(gaps.floorEntry(key));
         return gap != null && reaches(gap, key) ? gap : null;

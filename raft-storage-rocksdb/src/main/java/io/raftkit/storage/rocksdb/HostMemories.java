@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Chooses the {@link RocksDbMemory} for a state that is opened without one, based only on the state's directory. */
+/** Chooses the {@link RocksDbMemory} for a state that is opened without one, from the state's directory and options. */
 final class HostMemories {
     private static final long CACHE_BYTES = 256 << 20;
     private static final long WRITE_BYTES = 256 << 20;

@@ -47,7 +47,7 @@ record Manifest(Path file, long length) {
         return new Manifest(database.resolve(name), Files.size(database.resolve(name)));
     }
 
-    /** Refuses a database whose manifest has lost a part that was recorded. */
+    /** Throws if the manifest is missing, or is truncated or corrupt within the length that {@link #record} saved. */
     static void requireIntact(Path database) throws IOException {
         Optional<Manifest> durable = in(database).recorded();
         Optional<String> flaw = durable.isPresent() ? durable.get().flaw() : Optional.empty();
@@ -90,7 +90,7 @@ record Manifest(Path file, long length) {
                 .flip();
     }
 
-    /** Describes the first record that is missing or wrong. */
+    /** Describes the first corruption or truncation in the first {@code length} bytes; empty if they are intact. */
     Optional<String> flaw() throws IOException {
         if (length == 0 || !Files.exists(file)) {
             return Optional.of(file.getFileName() + " is empty or missing");

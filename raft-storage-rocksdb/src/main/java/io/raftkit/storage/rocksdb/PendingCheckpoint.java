@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A checkpoint of one commit, which is taken off the applying thread. */
+/** A requested RocksDB checkpoint of one commit. It is taken later, so that the applying thread does not wait. */
 final class PendingCheckpoint {
     private final Store store;
     private final long number;
@@ -19,12 +19,15 @@ final class PendingCheckpoint {
         this.number = number;
     }
 
-    /** The number of the last transaction in the checkpoint. */
+    /** The number of the last {@link Transaction} in the checkpoint. */
     long number() {
         return number;
     }
 
-    /** The files, which do not change until {@link #release}. Finishes the commit first, if necessary. */
+    /**
+     * The checkpoint's directory, which does not change until {@link #release}. First writes the commit and takes the
+     * checkpoint, if necessary.
+     */
     Path directory() throws IOException {
         if (!isSettled()) {
             store.takeCheckpointsBefore(number + 1);
@@ -64,7 +67,7 @@ final class PendingCheckpoint {
         return isReleased;
     }
 
-    /** Deletes the files. */
+    /** Deletes the checkpoint's files, or cancels the checkpoint if it has not been taken yet. */
     synchronized void release() {
         isReleased = true;
         if (directory != null) {

@@ -43,7 +43,10 @@ public final class Range implements Iterable<Map.Entry<Bytes, Bytes>> {
         return new Pages();
     }
 
-    /** Reads in pages. Page boundaries do not depend on commit timing, so iteration is the same on every server. */
+    /**
+     * Reads several entries (a page) at a time. Page boundaries do not depend on commit timing, so iteration is the
+     * same on every server.
+     */
     private final class Pages implements Iterator<Map.Entry<Bytes, Bytes>> {
         private Iterator<Map.Entry<Bytes, Bytes>> page = Collections.emptyIterator();
         private @Nullable Span rest = span;

@@ -34,7 +34,7 @@ public final class RocksDbMemory {
     }
 
     /**
-     * Creates the limits.
+     * Creates a cache size limit and a write budget for states to share.
      *
      * @param cacheBytes the native memory for blocks, indexes and filters; at least 1 MiB
      * @param writeBytes the heap for changes that are not durable yet, including those of running and failed commits;
@@ -62,7 +62,7 @@ public final class RocksDbMemory {
         return pending.get();
     }
 
-    /** Registers another state. Close the returned share after the state's databases. */
+    /** Registers a state that uses this memory. Close the returned {@link Share} after the state's databases. */
     synchronized Share open() {
         if (cache == null) {
             cache = new LRUCache(cacheBytes, -1, false, 0.5);

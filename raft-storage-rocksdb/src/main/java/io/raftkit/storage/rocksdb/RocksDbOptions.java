@@ -9,7 +9,7 @@ import java.time.Duration;
  * @param commitBytes the size of changes at which the state is committed, 64 KiB to 1 GiB. Changes need twice as much
  *     heap, and about three times as much native memory while a commit is written
  * @param commitInterval the time after which changes are committed even if they are below {@code commitBytes}; positive
- * @param compresses whether the last level, which has most of the data, is compressed with LZ4
+ * @param compresses whether RocksDB's bottommost level, which has most of the data, is compressed with LZ4
  */
 public record RocksDbOptions(long cacheBytes, long commitBytes, Duration commitInterval, boolean compresses) {
     public RocksDbOptions {

@@ -80,8 +80,8 @@ public final class RocksDbState implements AutoCloseable {
     }
 
     /**
-     * The column family with this name; empty if nothing was put into it. It stays valid after {@link #restore} and
-     * {@link #clear}. Each family has files of its own, so use a few, not one for each customer.
+     * The column family with this name; a new name gives a family without entries. The object stays valid after
+     * {@link #restore} and {@link #clear}. Each family has files of its own, so use a few, not one for each customer.
      *
      * @param name 1 to 255 characters; must not begin with {@code raftkit.}
      */
@@ -167,8 +167,9 @@ public final class RocksDbState implements AutoCloseable {
     }
 
     /**
-     * Empties all families, to restore a state in another format. Until the next commit, changes go to the disk as they
-     * come, so that state may be larger than the heap. A crash before that commit undoes all this.
+     * Empties all families, to restore a state in another format. Until the next commit, changes are written to disk
+     * whenever they reach the size of a commit, so the restored state may be larger than the heap. A crash before that
+     * commit brings back the old state.
      */
     public void clear() throws IOException {
         store.clear();

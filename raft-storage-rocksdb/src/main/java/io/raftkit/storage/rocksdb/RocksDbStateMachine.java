@@ -17,7 +17,7 @@ import java.util.function.BiConsumer;
 public abstract class RocksDbStateMachine implements DurableStateMachine, StateRows, AutoCloseable, Verifiable {
     private final RocksDbState state;
 
-    /** Closes {@code state} when this is closed. */
+    /** Takes ownership of {@code state}: closing this state machine closes it. */
     protected RocksDbStateMachine(RocksDbState state) {
         this.state = state;
     }

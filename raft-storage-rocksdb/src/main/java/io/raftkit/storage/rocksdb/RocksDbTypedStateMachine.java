@@ -24,7 +24,7 @@ public abstract class RocksDbTypedStateMachine<C, Q, R>
         implements DurableTypedStateMachine<C, Q, R>, StateRows, AutoCloseable, Verifiable {
     private final RocksDbState state;
 
-    /** Closes {@code state} when this is closed. */
+    /** Takes ownership of {@code state}: closing this state machine closes it. */
     protected RocksDbTypedStateMachine(RocksDbState state) {
         this.state = state;
     }

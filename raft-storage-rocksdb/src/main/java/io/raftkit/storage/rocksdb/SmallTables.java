@@ -31,7 +31,7 @@ final class SmallTables {
 
     private SmallTables() {}
 
-    /** Merges one run of files in each level but the first, which RocksDB empties by itself. */
+    /** Merges at most one series of adjacent small files in each level. Skips level 0, which RocksDB empties itself. */
     static void merge(RocksDB db, ColumnFamilyHandle family) {
         for (LevelMetaData level : db.getColumnFamilyMetaData(family).levels()) {
             List<String> run = level.level() == 0 ? List.of() : firstRun(level.files());

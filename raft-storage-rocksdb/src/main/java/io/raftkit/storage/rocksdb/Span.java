@@ -14,12 +14,12 @@ record Span(byte[] first, byte @Nullable [] end, boolean isDescending) {
         return Arrays.compareUnsigned(key, first) >= 0 && (end == null || Arrays.compareUnsigned(key, end) < 0);
     }
 
-    /** The rest of this span after a key in it. */
+    /** The part of this span that follows {@code key} in the span's direction, without that key. */
     Span after(byte[] key) {
         return isDescending ? new Span(first, key, true) : new Span(Arrays.copyOf(key, key.length + 1), end, false);
     }
 
-    /** The part of this span before a key in it. */
+    /** The part of this span that precedes {@code key} in the span's direction, without that key. */
     Span before(byte[] key) {
         return isDescending ? new Span(Arrays.copyOf(key, key.length + 1), end, true) : new Span(first, key, false);
     }

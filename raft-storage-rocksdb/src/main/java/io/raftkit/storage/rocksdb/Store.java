@@ -31,8 +31,9 @@ import org.jspecify.annotations.Nullable;
  *   finish                         └ one WriteBatch, one flush       └ requested checkpoints, then the same
  * </pre>
  *
- * <p>RocksDB gets only whole transactions, each with its position, and only once the node's log has them. So every
- * flush leaves a consistent state on disk. A transaction stays on the heap, where reads find it, until it is durable.
+ * <p>RocksDB gets only whole {@link Transaction}s, each with its log position, and only once the node's log has their
+ * commands. So every flush leaves a consistent state on disk. A transaction stays on the heap, where reads find it,
+ * until it is durable.
  *
  * <p>The methods that wait for the disk are {@code synchronized}. The applying thread calls none of them, except to
  * replace the state.
@@ -195,7 +196,7 @@ final class Store implements ColumnFamily.Source, Closeable {
         return open.bytes() + failedBytes;
     }
 
-    /** The size of the backlog at which it must be written. */
+    /** The size that the changes on the heap may reach before they must be written to disk. */
     long allowedBytes() {
         recount();
         return Math.min(commitBytes, tuning.share().allowance());
@@ -285,7 +286,10 @@ final class Store implements ColumnFamily.Source, Closeable {
         }
     }
 
-    /** Joins the transactions of commits that have failed, so that reads do not get slower with each attempt. */
+    /**
+     * Merges the unwritten transactions up to {@code number}. Failed commits leave several, and are merged so that
+     * reads do not get slower with each attempt.
+     */
     private Transaction mergeUnwritten(long number) {
         List<Transaction> parts = ended(written, number);
         Transaction merged = Transaction.merge(parts);
@@ -305,7 +309,9 @@ final class Store implements ColumnFamily.Source, Closeable {
                 .toList();
     }
 
-    /** Requests a checkpoint of the last commit. It is taken when needed, or before the next commit is written. */
+    /**
+     * Requests a RocksDB checkpoint of the last commit. It is taken when needed, or before the next commit is written.
+     */
     PendingCheckpoint checkpoint() {
         requireCommitted();
         PendingCheckpoint checkpoint = new PendingCheckpoint(this, open.number() - 1);
@@ -313,7 +319,10 @@ final class Store implements ColumnFamily.Source, Closeable {
         return checkpoint;
     }
 
-    /** Takes the requested checkpoints of earlier transactions. A failed checkpoint does not fail the commit. */
+    /**
+     * Takes the requested RocksDB checkpoints of transactions before {@code number}. A failed checkpoint does not fail
+     * the commit.
+     */
     synchronized void takeCheckpointsBefore(long number) {
         for (PendingCheckpoint next = requested.peek();
                 next != null && next.number() < number;
@@ -332,7 +341,10 @@ final class Store implements ColumnFamily.Source, Closeable {
         }
     }
 
-    /** Deletes a checkpoint. Does nothing once this store is closed, because another store may own the directory. */
+    /**
+     * Deletes a RocksDB checkpoint. Does nothing once this store is closed, because another store may own the
+     * directory.
+     */
     void discard(Path checkpoint) {
         if (!isClosed) {
             StoreDirectory.discard(checkpoint);
@@ -360,7 +372,10 @@ final class Store implements ColumnFamily.Source, Closeable {
         return new FrozenState(new View(frozen, database, version), () -> database.release(version));
     }
 
-    /** Fails if changes were never committed: the node probably does not know that the state machine is durable. */
+    /**
+     * Fails if the state has changed, but has had no commit since it was opened or replaced: the node probably does not
+     * know that the state machine is durable.
+     */
     private void requireCommitted() {
         requireOpen();
         if (isChanged && !isCommitted) {
@@ -371,8 +386,8 @@ final class Store implements ColumnFamily.Source, Closeable {
     }
 
     /**
-     * Switches to a database restored from a snapshot. Its files contain the sender's position, so it becomes the
-     * current database on disk only with the next commit.
+     * Switches to a database restored from a snapshot. Its files contain the log position of the node that took the
+     * snapshot, so it becomes the current database on disk only with the next commit.
      */
     synchronized void replace(Content content) throws IOException {
         Path directory = newDatabase();

@@ -44,7 +44,7 @@ final class StoreDirectory implements Closeable {
     private static final String DATABASE = "db-";
     private static final String BEFORE_OPEN = "before-open";
 
-    /** The first database. It is current before anything is written to it. */
+    /** The name of the first database. The file "current" names it before any data is written to it. */
     private static final String FIRST = DATABASE + 1;
 
     private static final Pattern DATABASE_NAME = Pattern.compile("db-[0-9]{1,18}");
@@ -180,7 +180,7 @@ final class StoreDirectory implements Closeable {
         return database;
     }
 
-    /** A name for a checkpoint, which RocksDB creates. */
+    /** An unused path for a RocksDB checkpoint. RocksDB creates the directory. */
     Path newCheckpoint() {
         return directory.resolve("checkpoint-" + ++lastNumber);
     }
@@ -207,7 +207,10 @@ final class StoreDirectory implements Closeable {
         }
     }
 
-    /** Like {@link #publish}, after a commit. */
+    /**
+     * Calls {@link #publish} after a commit, and deletes the files that {@link #keepUnlistedTables} preserved. If the
+     * database was replaced, first keeps those files in a {@code damaged-N} directory.
+     */
     void committed(Path database) throws IOException {
         Path kept = directory.resolve(BEFORE_OPEN);
         if (!database.equals(current) && Files.exists(kept)) { // the node had to replace the old database
@@ -217,7 +220,7 @@ final class StoreDirectory implements Closeable {
         discard(kept);
     }
 
-    /** Makes a database the current one, durably. */
+    /** Durably writes a database's name to the file "current". First sets the previous database aside if corrupt. */
     void publish(Path database) throws IOException {
         if (!database.equals(current)) {
             if (damage.damage().isPresent()) {
@@ -231,7 +234,10 @@ final class StoreDirectory implements Closeable {
         }
     }
 
-    /** Deletes an uncommitted placeholder database, so that a failed startup leaves the directory unchanged. */
+    /**
+     * Deletes the empty database that was opened in place of a corrupt one, if it was never committed, so that a failed
+     * startup leaves the directory unchanged.
+     */
     void discardIfStandIn(Path closed) throws IOException {
         if (current == null && !closed.equals(directory.resolve(nameOfCurrent(directory)))) {
             discard(closed);

@@ -17,7 +17,7 @@ final class Transaction {
         this.number = number;
     }
 
-    /** One transaction with the effect of several that have ended, oldest first. */
+    /** Combines transactions that no longer change, given oldest first, into one with the number of the last. */
     static Transaction merge(List<Transaction> ended) {
         if (ended.size() == 1) {
             return ended.get(0);
@@ -55,7 +55,7 @@ final class Transaction {
         return families;
     }
 
-    /** About how much heap the changes take, with those that later ones have replaced. */
+    /** About how many heap bytes the changes take, including changes that were overwritten since. */
     long bytes() {
         return bytes;
     }

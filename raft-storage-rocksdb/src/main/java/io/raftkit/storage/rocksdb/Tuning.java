@@ -30,7 +30,7 @@ final class Tuning implements AutoCloseable {
     /** Each commit adds a file to level 0. Compacting many together rewrites the next level less often. */
     private static final int LEVEL_0_FILES = 8;
 
-    /** A file with so many deletions in a row is compacted soon. */
+    /** A table file with this many consecutive tombstones is compacted soon. */
     private static final int DELETIONS = 4096;
 
     private final List<AbstractNativeReference> owned = new ArrayList<>();

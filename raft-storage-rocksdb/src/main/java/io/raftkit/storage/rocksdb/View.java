@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 record View(List<Transaction> transactions, Database database, Database.@Nullable Version version) {
     private static final int MAX_PAGE_BYTES = 1 << 20;
 
-    /** A scan records a gap after skipping this many deletions. */
+    /** After skipping this many leading deletions, a scan records their key range in {@link Gaps}. */
     private static final int GAP_DELETIONS = 16;
 
-    /** Consecutive entries, and the span that follows them; null if there are no more. */
+    /** Consecutive entries, and the key range that remains to be read; {@code rest} is null if the scan is complete. */
     record Page(
             List<Map.Entry<Bytes, Bytes>> entries, @Nullable Span rest) {}
 
@@ -38,7 +38,7 @@ record View(List<Transaction> transactions, Database database, Database.@Nullabl
         return database.get(family, key, version);
     }
 
-    /** The first entries of a span: {@code limit} of them, or fewer if they are large. */
+    /** The first entries of a span: {@code limit} of them, or fewer if the span ends or they reach 1 MiB. */
     Page page(String family, Span span, int limit) {
         Changes open = version == null ? transactions.get(0).families().get(family) : null;
         if (open == null) {
@@ -66,9 +66,11 @@ record View(List<Transaction> transactions, Database database, Database.@Nullabl
         });
     }
 
-    /** Changes in the order of a span. */
+    /** Iterates over changes in the key order of a {@link Span}. */
     interface Cursor {
-        /** The change after the key that the last call has returned, or the first one; null at the end. */
+        /**
+         * The next change; null at the end. {@code last} is the key of the previous result, or null on the first call.
+         */
         Changes.@Nullable Change next(byte @Nullable [] last);
     }
 

@@ -38,8 +38,8 @@ final class Connected {
     }
 
     /**
-     * The leader that has a connected majority and that all connected members follow. Members with an empty log are
-     * ignored, because they know no leader yet.
+     * The leader that has a connected majority and that all connected members follow; empty if there is none. Members
+     * with an empty log are ignored, because they know no leader yet.
      */
     Optional<NodeStatus> leader() {
         return statuses.stream()

@@ -5,9 +5,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * Random numbers that are limited until {@link #end}. The members of a new cluster wait for a random part of an
- * election timeout, drawn in nanoseconds, before they stand for election: with these numbers, the first election comes
- * early. A short timeout would do that, too, but would also depose leaders on a busy machine.
+ * A random generator whose {@code nextLong(bound)} returns only small numbers until {@link #end}. The members of a new
+ * cluster wait for a random part of an election timeout, drawn in nanoseconds, before they stand for election: with
+ * these numbers, the first election comes early. A short timeout would do that, too, but would also depose leaders on a
+ * busy machine.
  */
 final class HeadStart implements RandomGenerator {
     /**

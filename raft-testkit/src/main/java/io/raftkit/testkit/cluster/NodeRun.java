@@ -17,9 +17,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongFunction;
 
-/** A node from one start to its end, with the parts that were created for that start. */
+/** A node from one start to its end, with the state machine and transport that were created for that start. */
 record NodeRun<S>(RaftNode node, S stateMachine, CuttableTransport transport) {
-    /** Creates the parts and starts the node. If that fails, closes all that was opened. */
+    /**
+     * Creates the state machine, stores and transport, and starts the node. If that fails, closes all that was opened.
+     */
     static <S> NodeRun<S> start(NodeId id, RaftNodeBuilder builder, NodeRecipe<S> recipe, Set<NodeId> isolated) {
         Deque<Object> opened = new ArrayDeque<>();
         try {
@@ -87,8 +89,8 @@ record NodeRun<S>(RaftNode node, S stateMachine, CuttableTransport transport) {
     }
 
     /**
-     * Event loops on ordinary threads. Once the transport is cut, they report the node as crashing, so that closing a
-     * leader does not wait for a leadership transfer.
+     * Event loops on ordinary threads. After {@link CuttableTransport#cut}, they report the node as crashing, so that
+     * closing a leader does not wait for a leadership transfer.
      */
     private static final class Loops implements SkippingLoops {
         private final EventLoops threads = new ThreadEventLoops();

@@ -44,8 +44,8 @@ import java.util.stream.Collectors;
  * <p>Use it to test code that calls a node. To search for faults in a state machine or an adapter, use {@code
  * Simulation}, which tries far more failures, and repeats exactly.
  *
- * <p>The nodes have the timeouts of production, so a leader stays unless the process stands still for a second. A test
- * that must pass even then sends its commands through a {@link io.raftkit.Session}.
+ * <p>The nodes have the timeouts of production, so the leader changes unasked only if the process pauses for a second.
+ * A test that must pass even then sends its commands through a {@link io.raftkit.Session}.
  *
  * <p>A method that waits throws an {@link AssertionError} with the state of each node after the {@linkplain
  * TestClusterBuilder#waitLimit limit}. If a node fails, for example because its state machine throws, those methods and
@@ -81,7 +81,7 @@ public final class TestCluster<S> implements AutoCloseable {
     }
 
     /**
-     * Begins a cluster with other settings, stores or transports.
+     * Returns a builder for a cluster with other settings, stores or transports.
      *
      * @param size the number of nodes, at least 1
      * @param stateMachines creates a new state machine each time a node starts. One that is {@link AutoCloseable}, such
@@ -92,8 +92,8 @@ public final class TestCluster<S> implements AutoCloseable {
     }
 
     /**
-     * Begins a cluster whose state machines are wrapped for their nodes, while {@link #stateMachine} returns your own
-     * object. For a typed state machine:
+     * Returns a builder for a cluster whose state machines are wrapped for their nodes, while {@link #stateMachine}
+     * returns your own object. For a typed state machine:
      *
      * <pre>{@code
      * TestCluster<Bank> cluster = TestCluster.builder(3, id -> new Bank(), protocol::stateMachine).start();
@@ -176,8 +176,8 @@ public final class TestCluster<S> implements AutoCloseable {
     }
 
     /**
-     * Ends a node as if its process were killed. It sends nothing more, so a leader does not hand over: the others see
-     * its connections close, and elect a new one. Its pending requests fail.
+     * Ends a node as if its process were killed. It sends nothing more, so a leader does not transfer leadership: the
+     * other nodes see its connections close, and elect a new leader. Its pending requests fail.
      *
      * <p>Its stores and its state machine are closed, and keep all that was written. {@code Simulation} and {@code
      * DurableStateMachineContract} also test a loss of power.
@@ -189,7 +189,7 @@ public final class TestCluster<S> implements AutoCloseable {
     }
 
     /**
-     * Closes a node as {@link RaftNode#close} does: a leader first hands over.
+     * Closes a node as {@link RaftNode#close} does: a leader first transfers leadership.
      *
      * @throws IllegalStateException if it does not run
      */
@@ -224,8 +224,9 @@ public final class TestCluster<S> implements AutoCloseable {
     }
 
     /**
-     * Moves the time of the log ahead at once, also for nodes that start later. Timers that become due fire soon
-     * afterwards: {@link #await} their effect. Sessions and elections do not notice it, because they count real time.
+     * At once advances the clock that timestamps log entries, also for nodes that start later. Timers that become due
+     * fire soon afterwards: {@link #await} their effect. Sessions and elections do not notice it, because they count
+     * real time.
      *
      * @param time up to 100 years in all
      */
@@ -251,7 +252,7 @@ public final class TestCluster<S> implements AutoCloseable {
      * @throws AssertionError at once if too many nodes are stopped or isolated to elect a leader
      */
     public void awaitApplied() {
-        // The end of the log is taken once for each term: it may keep growing, and a new leader may cut it.
+        // Read the leader's last index once for each term: the log may keep growing, and a new leader may truncate it.
         Map<Long, Long> ends = new HashMap<>();
         await("all connected members to apply the leader's log", () -> {
             Connected now = connectedMajority();

@@ -72,8 +72,9 @@ public final class TestClusterBuilder<S> {
     }
 
     /**
-     * Opens the snapshots of a node; default a store in memory, which survives restarts within this cluster. Beside
-     * your {@link #log}, it is therefore {@linkplain MemorySnapshotStore#treatedAsDurable treated as durable}.
+     * Opens the snapshots of a node; default a store in memory, which survives restarts within this cluster. If you set
+     * a {@link #log}, this default store is therefore {@linkplain MemorySnapshotStore#treatedAsDurable treated as
+     * durable}.
      */
     public TestClusterBuilder<S> snapshots(PerNode<? extends SnapshotStore> value) {
         snapshots = value;
@@ -87,8 +88,8 @@ public final class TestClusterBuilder<S> {
     }
 
     /**
-     * The address of a node, asked once for each. By default, a node with your {@link #transport} gets {@code
-     * 127.0.0.1} and a port of {@link LoopbackPorts}.
+     * Supplies the address of each node; called once for each node. By default, a node with your {@link #transport}
+     * gets {@code 127.0.0.1} and a port of {@link LoopbackPorts}.
      */
     public TestClusterBuilder<S> addresses(Function<NodeId, String> value) {
         addresses = value;

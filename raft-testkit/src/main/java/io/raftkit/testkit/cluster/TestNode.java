@@ -12,7 +12,9 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** One node of a {@link TestCluster} through all its restarts, and the failure that the test has not asked for. */
+/**
+ * One node of a {@link TestCluster} through all its restarts, and any failure of it that the test has not yet expected.
+ */
 final class TestNode<S> {
     private final NodeId id;
     private final List<Endpoint> members;
@@ -20,12 +22,12 @@ final class TestNode<S> {
     private final Set<NodeId> isolated;
 
     /**
-     * The current run; null once this class has closed it. If not null, its node may still have failed or been closed
-     * by the test.
+     * The node as last started; null once this class has closed it. If not null, the node may still have failed or been
+     * closed by the test.
      */
     private volatile @Nullable NodeRun<S> run;
 
-    /** The first failure of an earlier run, until the test accepts it through {@link #takeFailure}. */
+    /** The first failure from an earlier start of the node, until the test accepts it through {@link #takeFailure}. */
     private volatile @Nullable Throwable earlierFailure;
 
     TestNode(NodeId id, List<Endpoint> members, NodeRecipe<S> recipe, Set<NodeId> isolated) {
@@ -119,7 +121,9 @@ final class TestNode<S> {
         }
     }
 
-    /** Returns the node's failure, if any, which then counts as expected. Closes the current run if it has failed. */
+    /**
+     * Returns the node's failure, if any, which then counts as expected. Closes the node if it is no longer running.
+     */
     synchronized Optional<Throwable> takeFailure() {
         Optional<Throwable> failure = failure();
         if (failure.isPresent()) {

@@ -19,8 +19,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A JVM that uses a store until a contract kills it. Its reports share standard output with the store's own logging, so
- * each has a mark at both ends, and is written in one call.
+ * A JVM that uses a store until a contract test kills it. Its {@link #report} messages share standard output with the
+ * store's own logging, so each has a marker string at both ends, and is written in one call.
  */
 final class ChildProcess implements AutoCloseable {
     private static final int KILLS = 30;
@@ -29,7 +29,7 @@ final class ChildProcess implements AutoCloseable {
     private static final Pattern REPORT = Pattern.compile(MARK + "(.*)" + MARK);
     private static final FileOutputStream PARENT = new FileOutputStream(FileDescriptor.out);
 
-    /** The work of a child. Has a constructor without arguments. Never returns. */
+    /** The code that a child process runs. Needs a constructor without arguments, and {@code run} must never return. */
     interface Program {
         void run(RunnerCheck contract, Path directory, int number) throws Exception;
     }
@@ -61,12 +61,12 @@ final class ChildProcess implements AutoCloseable {
                 .execute(process.toHandle()::destroyForcibly);
     }
 
-    /** The number of kills at random moments. */
+    /** How many times a test kills a child process at a random moment: the property {@code raftkit.kills}, or 30. */
     static int kills() {
         return Integer.getInteger("raftkit.kills", KILLS);
     }
 
-    /** Waits for the first report. */
+    /** Waits for the first value that the child sends with {@link #report}. */
     String firstReport() throws IOException {
         Optional<String> report = nextReport();
         if (report.isEmpty()) {
@@ -75,7 +75,10 @@ final class ChildProcess implements AutoCloseable {
         return report.get();
     }
 
-    /** Kills the child after {@code micros} microseconds, and returns its last report; empty if it sent no new one. */
+    /**
+     * Kills the child after {@code micros} microseconds, and returns its last {@link #report}; empty if it sent no new
+     * one.
+     */
     Optional<String> killAfter(int micros) throws IOException {
         CompletableFuture.delayedExecutor(micros, TimeUnit.MICROSECONDS).execute(() -> {
             isKilled = true;
@@ -125,7 +128,10 @@ final class ChildProcess implements AutoCloseable {
         }
     }
 
-    /** In the child: does nothing more, and keeps the garbage collector from closing the store's files. */
+    /**
+     * In the child: blocks until it is killed or the test's JVM ends, and keeps the garbage collector from closing the
+     * store's files.
+     */
     static void awaitKill(Object store) throws IOException {
         try (InputStream openUntilTheTestEnds = new FileInputStream(FileDescriptor.in)) {
             openUntilTheTestEnds.transferTo(OutputStream.nullOutputStream());

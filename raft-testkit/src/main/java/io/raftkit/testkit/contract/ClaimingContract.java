@@ -16,7 +16,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The part of {@link SnapshotStoreContract} about the start of a node: it claims the store, and keeps others out. */
+/**
+ * The part of {@link SnapshotStoreContract} that tests {@link SnapshotStore#claim}, by which a starting node keeps
+ * other nodes out of its store.
+ */
 abstract class ClaimingContract extends RunnerCheck {
     static final NodeId SELF = NodeId.of("n1");
 
@@ -45,7 +48,7 @@ abstract class ClaimingContract extends RunnerCheck {
 
     abstract boolean refusesOtherNodes();
 
-    /** Whether the store has a {@code claim} of its own. Stores for 0.1.0 have none. */
+    /** Whether the store overrides {@link SnapshotStore#claim}. Stores written for RaftKit 0.1.0 do not. */
     final boolean implementsClaim() {
         try {
             return opened.getClass()

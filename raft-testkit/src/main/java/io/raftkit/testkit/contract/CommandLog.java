@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param entries their indexes increase, with gaps for other kinds of entries; terms and timestamps never decrease.
  *     Most commands belong to one of a few sessions, which end from time to time. Now and then, up to nine
  *     hours pass
- * @param queries the queries that make the state visible
+ * @param queries the queries with which tests observe the state
  */
 record CommandLog(long seed, List<Entry> entries, List<Bytes> queries) {
     private static final long THE_YEAR_2001 = 1_000_000_000_000L;
@@ -30,7 +30,7 @@ record CommandLog(long seed, List<Entry> entries, List<Bytes> queries) {
     /**
      * A command with its index, term and timestamp.
      *
-     * @param ended the end of a session in an entry before the command; null if there is none
+     * @param ended the context of an entry before the command that ends a session; null if there is none
      */
     record Entry(@Nullable ApplyContext ended, ApplyContext context, Bytes command) {
         /**
@@ -59,7 +59,7 @@ record CommandLog(long seed, List<Entry> entries, List<Bytes> queries) {
                     other);
         }
 
-        /** Ends the session, if any, and applies the command. */
+        /** Reports the end of the session in {@code ended}, if any, then applies the command of {@link #commandFor}. */
         Bytes applyTo(StateMachine machine, Consumer<Bytes> publisher) {
             if (ended != null) {
                 machine.sessionEnded(with(ended, publisher, ended.checked()), ended.session());
@@ -67,7 +67,7 @@ record CommandLog(long seed, List<Entry> entries, List<Bytes> queries) {
             return machine.apply(with(context, publisher, context.checked()), commandFor(machine));
         }
 
-        /** A copy of this entry whose context tells the state machine that the command was checked as given. */
+        /** A copy of this entry whose {@link ApplyContext#checked} returns {@code checked}. */
         Entry as(StateMachine.Checked checked) {
             return new Entry(ended, with(context, context.publisher(), checked), command);
         }
@@ -86,7 +86,7 @@ record CommandLog(long seed, List<Entry> entries, List<Bytes> queries) {
     }
 
     /**
-     * Draws commands and queries.
+     * Generates {@code length} random commands, and as many queries.
      *
      * @param applicationVersion the version that all members declare after the first third of the commands
      */
@@ -99,7 +99,7 @@ record CommandLog(long seed, List<Entry> entries, List<Bytes> queries) {
         return new Source(seed, applicationVersion, commands, queries).next(length, length / 3);
     }
 
-    /** Draws a log in parts, each of which continues the one before. */
+    /** Generates a random log in parts, each of which continues the one before. */
     static final class Source {
         private final long seed;
         private final int applicationVersion;
@@ -170,7 +170,7 @@ record CommandLog(long seed, List<Entry> entries, List<Bytes> queries) {
         return entries.size();
     }
 
-    /** The entries before {@code position}, and a few more commands 40 days later. */
+    /** The entries before {@code position}, then up to ten following commands, 40 days later and without sessions. */
     CommandLog withPauseAt(int position) {
         List<Entry> paused = new ArrayList<>(before(position));
         for (Entry next : from(position).stream().limit(10).toList()) {

@@ -11,7 +11,9 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Commits a durable state machine as a node does: now and then, before each capture, and after it was restored. */
+/**
+ * Commits a durable state machine every 15 commands and, as a node does, at each capture and after a restore.
+ */
 final class CommittingStateMachine implements StateMachine {
     private static final Guarantee SIZE = new Guarantee("sizeBytes() is not negative");
     private static final Guarantee INTERVAL = new Guarantee("commitInterval() is positive");

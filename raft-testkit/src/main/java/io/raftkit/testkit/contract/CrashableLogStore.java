@@ -40,7 +40,7 @@ final class CrashableLogStore {
         return log;
     }
 
-    /** Opens the store; returns false if the power failed meanwhile. */
+    /** Opens the store; returns false if opening threw because the simulated power failed. */
     boolean open(String when) {
         try {
             var unused = log.open(when);
@@ -59,14 +59,14 @@ final class CrashableLogStore {
         assertThat(open(when)).as(when + ": the store opens").isTrue();
     }
 
-    /** Cuts the power and ends the process; {@code how} decides which unsynced changes survive. */
+    /** Simulates a power failure and closes the store; {@code how} decides which unsynced changes survive. */
     void crash(Consumer<CrashFileSystem> how) {
         files.powerOff();
         log.closeQuietly();
         how.accept(files);
     }
 
-    /** A store on a copy of the files. */
+    /** An unopened store on a new simulated disk, with a copy of this store's files. */
     CrashableLogStore copy() {
         CrashableLogStore copy = new CrashableLogStore(contract);
         try {

@@ -30,7 +30,7 @@ final class DeliveryChecks {
 
     /** A message from one server to another. */
     record Delivery(NodeId from, NodeId to, Envelope envelope) {
-        /** Large messages are hashed by their round, which is unique: hashing all their bytes would be slow. */
+        /** Hashes an {@code AppendEntries} by its {@code round}, which tests keep unique: its entries may be large. */
         @Override
         public int hashCode() {
             return envelope.message() instanceof Message.AppendEntries append

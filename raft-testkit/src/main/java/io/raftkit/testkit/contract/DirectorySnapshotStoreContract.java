@@ -304,7 +304,7 @@ public abstract class DirectorySnapshotStoreContract extends SnapshotStoreContra
         byte[] apply(byte[] content, int at);
     }
 
-    /** Takes two snapshots, then damages each file at each offset, one at a time. */
+    /** Takes two snapshots, then damages each file at up to {@link #places} offsets, one at a time. */
     private void damage(String what, Corruption corruption) throws IOException {
         Path directory = place("whole");
         List<ExpectedSnapshot> taken = new ArrayList<>();
@@ -329,7 +329,10 @@ public abstract class DirectorySnapshotStoreContract extends SnapshotStoreContra
         }
     }
 
-    /** Claims a damaged store and returns whether it refused. It may refuse, as its owner's name may be damaged. */
+    /**
+     * Calls {@code claim} on a damaged store, and returns whether it threw. It may throw, because the stored name of
+     * the owning node may be damaged.
+     */
     private boolean isRefused(SnapshotStore store) {
         try {
             claimUnlessClaimed(store);

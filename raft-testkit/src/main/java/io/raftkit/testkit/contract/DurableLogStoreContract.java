@@ -42,7 +42,7 @@ public abstract class DurableLogStoreContract extends LogStoreContract {
     protected DurableLogStoreContract() {}
 
     /**
-     * Whether writes wait while the disk is full, as those of a {@link io.raftkit.spi.BlockingLogStore} do whose log
+     * Whether writes wait while the disk is full, as they do in a {@link io.raftkit.spi.BlockingLogStore} whose log
      * throws {@link io.raftkit.spi.NoSpaceException}. If true, no write may fail for want of space. If false, the
      * default, a write may either wait or fail.
      */
@@ -56,7 +56,7 @@ public abstract class DurableLogStoreContract extends LogStoreContract {
         return disk;
     }
 
-    /** The number of disk changes that the workload makes. */
+    /** The number of disk changes that opening a store, running {@link LogWorkload} and closing the store make. */
     private long changesOfTheScript() {
         CrashableLogStore disk = newStore();
         LogWorkload.play(disk.log());

@@ -19,7 +19,7 @@ public abstract class DurableSharedLogContract extends DurableLogStoreContract {
     /** For subclasses, which implement {@link #openShared} and {@link #spareBytes}. */
     protected DurableSharedLogContract() {}
 
-    /** How many bytes the files may have beyond twice those of the entries that are not compacted. */
+    /** By how many bytes the store's files may exceed twice the size of the entries that are not compacted. */
     protected abstract long spareBytes();
 
     /**
@@ -28,7 +28,10 @@ public abstract class DurableSharedLogContract extends DurableLogStoreContract {
      */
     protected abstract SharedLog openShared(Path directory);
 
-    /** Returns one replica of {@link #openShared}. Each change to it also changes a second replica in that store. */
+    /**
+     * Returns one replica of {@link #openShared}. Each {@code write} and {@code reset} also changes a second replica in
+     * that store.
+     */
     @Override
     protected final LogStore open(Path directory) {
         return checks.replicaIn(directory);

@@ -63,7 +63,7 @@ public abstract class DurableStateMachineContract extends StateMachineContract {
     }
 
     /**
-     * How many commands one test applies without a commit, unless {@code isCommitDue()} or 5 s end that earlier. They
+     * How many commands one test applies without a commit; it stops earlier if {@code isCommitDue()} or after 5 s. They
      * should fill the buffers of the store, so that it would write them if it did so by itself. Unless overridden,
      * 2,000,000 on real files and 20,000 otherwise.
      */
@@ -75,7 +75,7 @@ public abstract class DurableStateMachineContract extends StateMachineContract {
         return imitatesWindows() ? CrashFileSystem.likeWindows() : CrashFileSystem.create();
     }
 
-    /** A new state in a directory of its own, which is committed before each capture, as by a node. */
+    /** Opens a state machine in a new directory, wrapped so that it is committed as a node would commit it. */
     @Override
     protected final StateMachine create() {
         try {

@@ -119,7 +119,7 @@ record ExpectedSnapshot(Snapshot snapshot, Bytes state) {
         }
     }
 
-    /** Checks that {@code commit} fails. */
+    /** Checks that {@code writer.commit()} throws. */
     static void checkCommitFails(Guarantee guarantee, SnapshotStore.Writer writer, String because) {
         try {
             writer.commit();

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** All pages that were ever written, each after its number, and then -1: a snapshot at feature level 1. */
+/** The snapshot format of feature level 1: the number and bytes of each page that was ever written, and then -1. */
 public final class PageStream {
     private PageStream() {}
 

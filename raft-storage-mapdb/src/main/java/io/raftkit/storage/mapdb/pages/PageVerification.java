@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * One pass over the last commit. It takes no lock, so it may see a page that is being replaced: a mismatch counts only
- * if it is still there between two commits.
+ * One pass that verifies the checksums of the committed pages. It reads without a lock, so it may see a page that is
+ * being replaced: a mismatch counts only if it persists while no commit is running.
  */
 public final class PageVerification implements Verifier.Pass {
     private final PageStore store;
@@ -44,7 +44,10 @@ public final class PageVerification implements Verifier.Pass {
         return read;
     }
 
-    /** Rechecks a mismatch under the lock. Also returns false during a commit, so that the check is retried later. */
+    /**
+     * Rechecks a mismatch under the lock. Also returns false during a commit or if the store has switched files, so
+     * that the caller does not advance.
+     */
     private boolean isIntactAtRest(boolean isPage) throws IOException {
         synchronized (store) {
             if (store.isCommitting() || !store.file().equals(file)) {

@@ -71,8 +71,8 @@ public final class PagedVolume extends Volume {
     /**
      * {@inheritDoc}
      *
-     * <p>MapDB writes the place of a record again whenever the record changes. If it is the same, the page must not
-     * count as changed: it would be written with the next commit.
+     * <p>MapDB rewrites a record's position whenever the record changes. Writing an unchanged value is skipped, so that
+     * the next commit need not write the page.
      */
     @Override
     public void putLong(long offset, long value) {
@@ -124,13 +124,13 @@ public final class PagedVolume extends Volume {
     @Override
     public void ensureAvailable(long offset) {}
 
-    /** Only {@code StoreDirect.compact()} calls this, which is not crash safe. */
+    /** Always throws. The only caller is {@code StoreDirect.compact()}, which is not crash safe. */
     @Override
     public void truncate(long size) {
         throw new UnsupportedOperationException("this store cannot be compacted");
     }
 
-    /** Does nothing: the pages are committed with the position in the log. */
+    /** Does nothing: pages become durable when the {@link PageStore} commits them. */
     @Override
     public void sync() {}
 

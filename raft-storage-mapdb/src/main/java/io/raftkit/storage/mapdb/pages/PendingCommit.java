@@ -8,7 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A commit that has started. It is written by the caller of {@code finish}, or earlier by a thread that needs space.
+ * A started commit of pages. It is written by the caller of {@code finish}, or earlier by a thread that has changed too
+ * many further pages meanwhile.
  */
 final class PendingCommit implements Commit {
     private static final Logger LOG = LoggerFactory.getLogger(PendingCommit.class);

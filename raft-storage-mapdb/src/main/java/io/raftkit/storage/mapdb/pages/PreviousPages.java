@@ -17,7 +17,10 @@ import java.util.stream.Stream;
 final class PreviousPages {
     private static final String SUFFIX = ".previous";
 
-    /** Exists while the pages are being replaced by others: after a crash, they are incomplete. */
+    /**
+     * A marker file that exists while all pages are being replaced. After a crash, it shows that the new files are
+     * incomplete.
+     */
     private static final String INCOMPLETE = "incomplete";
 
     /** The files that may be set aside. The journal is included only for a corrupt state, which may still need it. */
@@ -61,7 +64,10 @@ final class PreviousPages {
         damage.repaired();
     }
 
-    /** Recovers, and returns whether corrupt files were set aside for an empty placeholder. See {@link StateDamage}. */
+    /**
+     * Runs {@link #recover}. If {@link StateDamage} requests an empty placeholder state, then renames the corrupt files
+     * to make way for it, and returns true.
+     */
     static boolean open(Path directory, StateDamage damage) throws IOException {
         recover(directory);
         boolean standsIn = damage.takeRequestForStandIn();

@@ -25,7 +25,7 @@ final class Spills {
         this.path = directory.resolve("changes-" + commit + FrozenPages.SUFFIX);
     }
 
-    /** Moves a page from the heap to the file. If that fails, it stays. */
+    /** Moves a page from the heap to the file. If the write fails, the page stays on the heap. */
     void add(Page page) throws IOException {
         if (file == null) {
             file = new DataFile(path);

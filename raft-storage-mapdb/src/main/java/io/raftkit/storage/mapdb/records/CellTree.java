@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>the last page takes the place of each page that becomes free, so there is no free space to keep track of.
  * </ul>
  *
- * <p>A tree may begin after a gap, which {@link #closeGap} fills once its pages are not needed any more. The key of a
- * child is the lowest that it may contain, and equals the first key of an inner page. Not thread safe.
+ * <p>A tree may begin after a gap: pages that still hold other data. {@link #closeGap} fills the gap once that data is
+ * no longer needed. A parent stores for each child the lowest key that the child may contain; if the child is an inner
+ * page, that is also its first key. Not thread safe.
  */
 final class CellTree {
     /** Less than half, so that a page that was just split is not merged at once. */
@@ -64,7 +65,7 @@ final class CellTree {
         Cells.clear(pages.write(root), 0);
     }
 
-    /** The tree that was saved in a header. */
+    /** Opens the tree whose root, end and gap {@link #save} has written to {@code header}. */
     CellTree(PageSource pages, ByteBuffer header) {
         this.pages = pages;
         this.root = header.getInt();
@@ -77,7 +78,7 @@ final class CellTree {
         header.putInt(root).putInt(end).putInt(gapStart).putInt(gapEnd);
     }
 
-    /** The pages from this one on are not used. */
+    /** The first page number after the tree. */
     int end() {
         return end;
     }
@@ -103,7 +104,7 @@ final class CellTree {
     }
 
     /**
-     * Stores a value, or removes the key if it is null.
+     * Stores a value, or removes the key if {@code value} is null.
      *
      * @param isAscending whether the next key will follow this one, so that a page that is split should stay full
      * @return whether the key had a value
@@ -214,7 +215,7 @@ final class CellTree {
         return bytes;
     }
 
-    /** The number of cells that comes closest to half of the bytes. */
+    /** The number of leading cells whose total size comes closest to half that of all cells. */
     private static int middle(List<Cell> cells) {
         int left = bytesOf(cells) / 2;
         int count = 0;
@@ -237,7 +238,7 @@ final class CellTree {
         return end - 1;
     }
 
-    /** Moves the last page to a free one. */
+    /** Shrinks the tree by one page: moves its last page to the page number {@code free}. */
     private void release(int free) {
         int last = --end;
         if (free != last) {
@@ -260,7 +261,7 @@ final class CellTree {
         return gapStart < gapEnd;
     }
 
-    /** Moves up to this many of the last pages into the gap. */
+    /** Moves up to {@code mostPages} pages from the end of the tree into the unused page numbers before it. */
     void closeGap(long mostPages) {
         for (long moved = 0; moved < mostPages && hasGap(); moved++) {
             release(gapStart++);

@@ -22,13 +22,13 @@ import java.util.Arrays;
 final class Cells {
     private static final int HEADER_BYTES = 2 * Short.BYTES;
 
-    /** The size of a cell without its value. */
+    /** The size of a cell (a key and its value) without the value: the key and the value's end offset. */
     static final int ENTRY_BYTES = Long.BYTES + Short.BYTES;
 
     /** The space for cells in a page. */
     static final int CAPACITY = PAGE_BYTES - HEADER_BYTES;
 
-    /** Four cells with such values fill a page. */
+    /** The size limit of a value, chosen so that four cells always fit into a page. */
     static final int MAX_VALUE_BYTES = CAPACITY / 4 - ENTRY_BYTES;
 
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -96,7 +96,7 @@ final class Cells {
         INT.set(page, PAGE_BYTES - end(page, index), child);
     }
 
-    /** The value that refers to a page. */
+    /** Encodes a child's page number as the value of a cell in an inner page. */
     static byte[] childValue(int child) {
         byte[] value = new byte[Integer.BYTES];
         INT.set(value, 0, child);

@@ -57,7 +57,7 @@ public final class DirectRecords implements Records {
         return new DirectRecords(pages, true);
     }
 
-    /** Stores the records of {@link PackedRecords#writeTo}, with their ids, on pages that are zero. */
+    /** Reads the output of {@link PackedRecords#writeTo} into a new store on empty pages, keeping the record ids. */
     public static DirectRecords read(DataInputStream source, PageSource pages) throws IOException {
         DirectRecords records = new DirectRecords(pages, false);
         long nextId = source.readLong();

@@ -14,8 +14,9 @@ import org.mapdb.CC;
  * The records that nothing refers to, and that later commits will delete. Deleting moves as many pages as it frees, and
  * each goes through the journal: deleting everything in one commit would need as much free disk space as it reclaims.
  *
- * <p>The ids are a stack of records, each with the id of the one below and then its own ids. The top is a record that
- * MapDB reserves and does not use. Earlier releases ignore the stack, which stays valid because ids are not used again.
+ * <p>The garbage ids are stored in a stack of records. Each holds the id of the stack record below it, and then a list
+ * of garbage ids. The top is a record that MapDB reserves and does not use. Earlier releases ignore the stack, which
+ * stays valid because ids are not used again.
  */
 public final class Garbage {
     private static final long TOP = CC.RECID_MAX_RESERVED - 1;
@@ -76,7 +77,7 @@ public final class Garbage {
         return ByteBuffer.wrap(Objects.requireNonNull(records.get(id))).asLongBuffer();
     }
 
-    /** Tells whether a record is garbage, or a part of the stack. */
+    /** A predicate that is true for the ids of garbage records, and of the records that list those ids. */
     LongPredicate members() {
         LongStream.Builder ids = LongStream.builder();
         for (long id = isEmpty() ? 0 : TOP; id != 0; ) {

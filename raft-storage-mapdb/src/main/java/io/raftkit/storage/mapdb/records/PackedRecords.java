@@ -45,7 +45,7 @@ public final class PackedRecords implements Records {
     private long nextReservedId;
     private int reservedIds;
 
-    /** The ids after this one, up to {@link #lastOldId}, may be in {@link #old}. */
+    /** The last id migrated to the tree. Records with higher ids, up to {@link #lastOldId}, may be in {@link #old}. */
     private long migratedId;
 
     private final long lastOldId;
@@ -81,14 +81,14 @@ public final class PackedRecords implements Records {
                 pages, new CellTree(pages, header), header.getLong(), header.getLong(), header.getLong());
     }
 
-    /** Writes the header. Each commit needs that. */
+    /** Writes the header to page 0. Must be called before each commit. */
     public void save() {
         ByteBuffer header = ByteBuffer.wrap(pages.write(0)).putLong(MAGIC);
         tree.save(header);
         header.putLong(nextId).putLong(migratedId).putLong(lastOldId);
     }
 
-    /** The pages from this one on are not used. */
+    /** The first page number after the pages in use. */
     public long end() {
         return tree.end();
     }
@@ -177,7 +177,10 @@ public final class PackedRecords implements Records {
         return tree.hasGap();
     }
 
-    /** Moves about this many bytes of old records to the tree, or of pages to the gap. */
+    /**
+     * Does about {@code bytes} of migration work: moves {@link DirectRecords} into the tree, and after the last of
+     * them, moves tree pages into the space that they occupied.
+     */
     public void migrate(long bytes) {
         long left = bytes;
         while (old != null && migratedId < lastOldId && left > 0) {
@@ -194,8 +197,8 @@ public final class PackedRecords implements Records {
     }
 
     /**
-     * Writes the header and the cells of each page, unless {@link #isMigrating}. Unlike {@link #writeTo}, this reads
-     * the file from front to back.
+     * Writes the header and the cells of each page. Must not be called while {@link #isMigrating}. Unlike
+     * {@link #writeTo}, this reads the file from front to back.
      */
     public static void writePages(FrozenPages source, DataOutputStream target) throws IOException {
         long end = open(source).end();

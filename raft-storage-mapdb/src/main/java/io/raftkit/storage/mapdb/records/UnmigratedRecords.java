@@ -35,7 +35,7 @@ final class UnmigratedRecords {
     private static final int LENGTH_SHIFT = 48;
     private static final long POSITION = 0x0000_FFFF_FFFF_FFF0L;
 
-    /** The record is in several parts, each but the last beginning with the entry of the next. */
+    /** Flag in an index entry: another part of the record follows, and this part begins with the next one's entry. */
     private static final long IS_LINKED = 8;
 
     /** Higher lengths mark null and deleted records. */
@@ -45,7 +45,7 @@ final class UnmigratedRecords {
 
     private final Volume volume;
 
-    /** The positions of the blocks after the first. */
+    /** The byte positions of the blocks of MapDB's index, except the first block. */
     private final List<Long> blocks = new ArrayList<>();
 
     UnmigratedRecords(PageSource pages) {

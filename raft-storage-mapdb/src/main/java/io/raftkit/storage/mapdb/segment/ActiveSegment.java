@@ -21,10 +21,16 @@ public final class ActiveSegment {
     private SegmentFile file;
     private int lastLength;
 
-    /** Whether {@link #markLast} should write a mark: a batch was written, and no later write has failed. */
+    /**
+     * Whether {@link #markLast} should record that the last batch is durable: a batch was written, and no later write
+     * has failed.
+     */
     private boolean isMarkDue;
 
-    /** Whether the last batch still lacks the mark of {@link #markIdle}, even if an earlier process wrote the batch. */
+    /**
+     * Whether {@link #markIdle} has yet to record that the last batch is durable, even if an earlier process wrote the
+     * batch.
+     */
     private boolean isUnmarked;
 
     /** Continues a recovered log. */
@@ -38,7 +44,7 @@ public final class ActiveSegment {
         file.durableTo(end.tail());
     }
 
-    /** Completes the creation of a log, if it is new, with a first segment whose header has this content. */
+    /** If the log is new, completes its creation: creates the first segment, with {@code content} in its header. */
     public static void createFirst(Ownership ownership, SegmentFiles files, Bytes content) throws IOException {
         if (ownership.isNew()) {
             files.useFormat(ownership.identity().format());
@@ -58,15 +64,18 @@ public final class ActiveSegment {
         return writer.tail();
     }
 
-    /** The longest batch that fits. One with entries must leave {@link SegmentFiles#reserved} bytes. */
+    /**
+     * The length of the longest batch that fits. A batch with entries must leave {@link SegmentFiles#reserved} bytes
+     * free.
+     */
     public long room(boolean hasEntries) {
         return writer.room() - (hasEntries ? files.reserved() : 0);
     }
 
     /**
-     * Whether a batch fits into this segment.
+     * Whether a batch fits into this segment. A batch with entries never fits into a corrupt segment.
      *
-     * @throws NoSpaceException if there is no space to overwrite any segment
+     * @throws NoSpaceException if a copy-on-write file system is too full even to write to an existing file
      */
     public boolean fits(long length, boolean hasEntries) throws IOException {
         if (!files.canOverwrite(length, hasEntries)) {
@@ -108,11 +117,11 @@ public final class ActiveSegment {
             throw e;
         }
         file = new SegmentFile(directory.segment(next.number()), next, created.volume());
-        isUnmarked = false; // the seal proves that the last batch is durable
+        isUnmarked = false; // the old segment's Seal proves that the last batch is durable
         return file;
     }
 
-    /** Makes a batch durable that {@code encoder} has put into the writer's buffer, and returns its offset. */
+    /** Calls {@code encoder} to encode a batch, writes and syncs the batch, and returns its offset. */
     public int write(Function<SegmentWriter, ByteBuffer> encoder) throws IOException {
         isMarkDue = false;
         ownership.renew();
@@ -131,10 +140,10 @@ public final class ActiveSegment {
     }
 
     /**
-     * Deletes a spare if space is short. If there is no spare, prepares a piece of the next segment, once this one is
-     * half full.
+     * Deletes one of the {@link SpareFiles} if disk space is short. If there are none, zero-fills a piece of the next
+     * segment's file, once this segment is half full.
      *
-     * @param promised bytes that count as written already
+     * @param promised bytes to add to the written ones when deciding whether this segment is half full
      * @return whether there is more to do
      */
     public boolean prepareNext(long promised) throws IOException {
@@ -159,8 +168,9 @@ public final class ActiveSegment {
     }
 
     /**
-     * Marks the last batch as durable, if anything was written, so that damage to it is never taken for a torn write.
-     * An empty batch after it proves the same, also in format 1.
+     * Writes a {@link DurableMark} for the last batch, so that damage to it is never taken for a torn write. Also
+     * appends an empty batch if it fits, which proves the same in format 1. Does nothing if this process wrote no
+     * batch, a write has failed, or a copy-on-write file system is full.
      *
      * @param length of the batch that {@code empty} encodes
      */

@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Notices that files of an open log were deleted or replaced. Writes to such files still succeed, but a restart loses
- * them. This is a risk and not a failure, because only the running server can still give a backup.
+ * them. This is reported as a {@link Risk} and does not stop the server, because only the running server can still make
+ * a backup.
  *
  * <p>The first call of {@link #risks} starts a check each second on the disk loop, so a log that only a tool has opened
  * needs no timer. A host has one watch for all groups.

@@ -5,8 +5,9 @@ import java.nio.ByteBuffer;
 import org.mapdb.volume.Volume;
 
 /**
- * A {@link Stamp} before the seal that names a batch which was durable before the mark was written. It lies apart from
- * the newest batches, so that recovery notices if the disk has lost them without a trace.
+ * A {@link Stamp} near the end of a segment, before its {@link Seal}. It names a batch that was already durable when
+ * the mark was written. It lies apart from the newest batches, so that recovery notices if the disk has lost them
+ * without a trace.
  *
  * <p>A mark that is missing or torn proves nothing, and is not corruption.
  */
@@ -20,7 +21,7 @@ public final class DurableMark {
         volume.putData(frame.batchesEnd(), stamp.flip());
     }
 
-    /** The sequence in the mark of a segment, -1 if it has none. */
+    /** The sequence number of the batch that a segment's mark records as durable; -1 if there is no intact mark. */
     public static long read(Volume volume, SegmentFrame frame) {
         byte[] found = new byte[Stamp.BYTES];
         volume.getData(frame.batchesEnd(), found, 0, found.length);

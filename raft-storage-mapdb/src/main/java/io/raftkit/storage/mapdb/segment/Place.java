@@ -3,8 +3,8 @@ package io.raftkit.storage.mapdb.segment;
 import java.util.zip.CRC32C;
 
 /**
- * The place of a batch or stamp: log, segment and offset. Checksums cover the place, so that recovery recognises bytes
- * that belong to another log, segment or offset.
+ * The place of a batch or {@link Stamp}: log, segment and offset. Checksums cover the place, so that recovery
+ * recognises bytes that belong to another log, segment or offset.
  */
 public record Place(SegmentChecksum segment, long offset) {
     /** The place {@code bytes} after this one. */

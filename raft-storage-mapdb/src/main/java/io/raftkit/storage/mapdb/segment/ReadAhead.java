@@ -27,7 +27,7 @@ public final class ReadAhead implements AutoCloseable {
         this.files = files;
     }
 
-    /** Starts to read {@code files}, in this order. */
+    /** Starts to read {@code files} in this order, unless they total less than 16 MiB. */
     public static ReadAhead of(List<Path> files) throws IOException {
         ReadAhead readAhead = new ReadAhead(files);
         long bytes = 0;
@@ -66,7 +66,7 @@ public final class ReadAhead implements AutoCloseable {
         }
     }
 
-    /** Recovery is done with a file. */
+    /** Signals that recovery has finished a file, which allows one more file to be read ahead. */
     public void next() {
         ahead.release();
     }

@@ -15,7 +15,7 @@ import org.mapdb.volume.Volume;
  * </pre>
  */
 public final class Seal {
-    /** Describes a segment without a seal that is followed by another one. */
+    /** The error text for a segment that has a successor, but no intact seal. */
     public static final String MISSING =
             "it is not sealed as it was (its end marker is missing or corrupt), though another segment follows";
 
@@ -34,7 +34,7 @@ public final class Seal {
         return Stamp.sequence(read(volume, frame), Stamp.SEGMENT, place(frame)) == last.sequence();
     }
 
-    /** Whether a part of the seal was written: then the next segment was durable. */
+    /** Whether any byte of the seal is non-zero. Even a torn seal proves that the next segment was durable. */
     public static boolean isBegun(Volume volume, SegmentFrame frame) {
         return !read(volume, frame).equals(Bytes.wrap(new byte[Stamp.BYTES]));
     }

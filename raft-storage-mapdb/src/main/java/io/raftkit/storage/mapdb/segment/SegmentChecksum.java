@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Computes the checksums of a segment, each of which begins with the place that it covers. Reuses one object, so that
- * checksums cost no garbage. Not thread-safe.
+ * Computes the checksums of a segment, each seeded with the {@link Place} of the bytes that it covers. Reuses one
+ * object, so that checksums cost no garbage. Not thread-safe.
  */
 public final class SegmentChecksum {
     private static final int OFFSET_AT = 3 * Long.BYTES;
@@ -26,8 +26,8 @@ public final class SegmentChecksum {
     }
 
     /**
-     * A checksum that does not cover its place, such as that of a record, is stored XOR this number. So it is valid
-     * only in this segment, and not in a later one that reuses the file.
+     * A checksum that is not seeded with a {@link Place}, such as that of a log entry, is stored XOR this number. So it
+     * is valid only in this segment, and not in a later one that reuses the file.
      */
     public int salt() {
         return salt;

@@ -91,7 +91,9 @@ public final class SegmentFile {
         }
     }
 
-    /** The segment is no longer part of the log, and its file will be deleted or reused. */
+    /**
+     * Marks the segment as removed from the log, and releases the log's reference. The file is deleted or reused later.
+     */
     public void retire() {
         retired = true;
         release();
@@ -101,14 +103,17 @@ public final class SegmentFile {
         return retired;
     }
 
-    /** Durably renames the retired file for reuse. Returns false if it still has readers, or no spare is needed. */
+    /**
+     * Durably renames the retired file for reuse. Returns false if it still has readers, or {@link SpareFiles} does not
+     * keep it.
+     */
     public boolean keepAsSpare(SegmentFiles files) throws IOException {
         return closed.isDone() && files.keepAsSpare(frame.number());
     }
 
     /**
-     * Durably deletes the retired file. Windows may refuse that while it is read; other systems need not wait for the
-     * last reader, which reads one piece at most.
+     * Durably deletes the file after {@link #retire}. If that is refused, as Windows may do while the file is open,
+     * waits for the last reader and tries again. The wait is short, because a reader holds the file for one piece.
      */
     public void delete(StoreDirectory directory) throws IOException {
         try {

@@ -20,7 +20,8 @@ import org.mapdb.volume.VolumeFactory;
 
 /**
  * Creates segment files: takes the file of a compacted segment, or fills a new one with zeros, preferably before it is
- * needed; then writes the header, then renames the file. A file with its final name is complete.
+ * needed; then writes the header, then renames the file. A file with its final name is complete. A "spare" is the file
+ * of a compacted segment that waits for reuse.
  *
  * <p>The zeros are written, not only allocated: a later sync then has no metadata to write.
  */
@@ -28,7 +29,7 @@ public final class SegmentFiles {
     /** The next segment is zero-filled in small slices, because a log write may have to wait for one slice. */
     private static final int SMALLEST_SLICE = 1 << 16;
 
-    /** Without direct I/O, each slice also takes a sync. */
+    /** The smallest slice to zero-fill without direct I/O. It is larger because each slice then also needs a sync. */
     private static final int SMALLEST_SYNCED_SLICE = 1 << 18;
 
     private static final int LARGEST_SLICE = 1 << 22;
@@ -81,12 +82,15 @@ public final class SegmentFiles {
         return copyOnWrite == null || copyOnWrite.getUsableSpace() >= bytes + (hasEntries ? KEPT_FREE : ALWAYS_FREE);
     }
 
-    /** The free space that new segments may take. */
+    /** The free disk space that new segments may take; on a copy-on-write file system, minus a reserve of 16 MiB. */
     public long usableBytes() throws IOException {
         return copyOnWrite == null ? directory.usableBytes() : Math.max(0, copyOnWrite.getUsableSpace() - KEPT_FREE);
     }
 
-    /** Sets the format of new segments. With 1, no file is reused; it must not return to 1 while there are spares. */
+    /**
+     * Sets the format of new segments. Format 1 reuses no files, so it must not be set while there are
+     * {@link SpareFiles}.
+     */
     public void useFormat(int format) {
         kindOfNew = format == 1 ? SegmentKind.ORIGINAL : SegmentKind.ZEROED;
     }
@@ -109,7 +113,8 @@ public final class SegmentFiles {
     }
 
     /**
-     * Creates a durable segment: from a spare or the prepared file, if those have the right size.
+     * Creates a durable segment. Uses one of the {@link SpareFiles} or the file of {@link #prepare}, unless the first
+     * batch needs a larger file than usual.
      *
      * @param last the last batch before the segment
      * @param content see {@link SegmentFrame#encode}
@@ -146,7 +151,10 @@ public final class SegmentFiles {
         closePrepared();
     }
 
-    /** Writes a new header to a spare, and clears its mark and seal. Fails like {@link #changeUnfinished}. */
+    /**
+     * Writes a new header to a reused file, and clears its {@link DurableMark} and {@link Seal}. Fails like
+     * {@link #changeUnfinished}.
+     */
     private void overwrite(Path spare, SegmentFrame frame, Bytes content) throws IOException {
         try {
             Volume volume = open(spare, false, frame.size());
@@ -166,20 +174,21 @@ public final class SegmentFiles {
     }
 
     /**
-     * Durably removes the oldest segment from the log by making its file a spare. The file must be closed.
+     * Durably removes the oldest segment from the log by moving its file to the {@link SpareFiles}. The file must be
+     * closed.
      *
-     * @return false if no spare is wanted; the caller deletes the file then
+     * @return false if the file is not kept for reuse; the caller then deletes it
      */
     public boolean keepAsSpare(long number) throws IOException {
         return kindOfNew != SegmentKind.ORIGINAL && spares.keep(number);
     }
 
-    /** Deletes one spare if the disk runs short of space, and returns whether it did. */
+    /** Deletes one of the {@link SpareFiles} if the disk runs short of space, and returns whether it did. */
     public boolean shrinkSpares() throws IOException {
         return spares.shrink();
     }
 
-    /** Deletes one spare, and returns whether there was one. */
+    /** Deletes one of the {@link SpareFiles}, and returns whether there was one. */
     public boolean deleteSpare() throws IOException {
         return spares.deleteOne();
     }
@@ -189,7 +198,7 @@ public final class SegmentFiles {
         return !spares.isEmpty();
     }
 
-    /** The files that wait to become segments: the spares, and one that is being prepared. */
+    /** The number of files that wait to become segments: the {@link SpareFiles}, and the file of {@link #prepare}. */
     public int waitingFiles() {
         return spares.size() + (unfinished == null ? 0 : 1);
     }
@@ -200,19 +209,19 @@ public final class SegmentFiles {
         return waitingFiles() + Math.floorDiv(usableBytes() - stillToFill, segmentBytes);
     }
 
-    /** Whether the next segment is prepared, and there is no space for the one after it. */
+    /** Whether the next segment's file is zero-filled, and there is neither space nor a reusable file for another. */
     public boolean runsShort() {
         return unfinished != null && isLast && spares.isEmpty();
     }
 
-    /** Whether the next segment has neither a spare nor a completely prepared file. */
+    /** Whether the next segment has neither a reusable file nor a completely zero-filled new one. */
     public boolean needsPreparation() {
         return spares.isEmpty() && (unfinished == null || prepared < segmentBytes);
     }
 
     /**
-     * Prepares a part of the next segment: small enough to delay a write only little, and large enough to finish before
-     * the active segment is full.
+     * Zero-fills a part of the next segment's file: small enough to delay a write only little, and large enough to
+     * finish before the active segment is full.
      *
      * @param writeBytes length of the last batch
      * @throws NoSpaceException if there is no space for the segment
@@ -232,7 +241,10 @@ public final class SegmentFiles {
         return volume instanceof DurableFileVolume file && file.isDirect();
     }
 
-    /** Closes the prepared file. It is deleted when the next one is created, or the directory is opened again. */
+    /**
+     * Closes the file that is being zero-filled for the next segment, if any. It is deleted when the next one is
+     * created, or the directory is opened again.
+     */
     public void closePrepared() {
         Volume given = unfinished;
         unfinished = null;
@@ -270,9 +282,9 @@ public final class SegmentFiles {
     }
 
     /**
-     * Changes the unfinished file. If that fails, deletes the file so that other programs can use the space, and
-     * reports a full disk. Nothing depends on the file yet, and Java distinguishes a full disk, a quota or a lack of
-     * inodes from other errors only by a localized message.
+     * Changes the next segment's temporary file. On any failure, deletes the file so that other programs can use the
+     * space, and throws {@link NoSpaceException}. Nothing depends on the file yet, and Java distinguishes a full disk,
+     * a quota or a lack of inodes from other errors only by a localized message.
      */
     private void changeUnfinished(Runnable change) throws IOException {
         try {

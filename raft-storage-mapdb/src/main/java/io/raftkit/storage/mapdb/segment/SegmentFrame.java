@@ -8,7 +8,7 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 
 /**
- * The structure that every segment has around their batches: a header, a {@link DurableMark} and a {@link Seal}.
+ * The structure that every segment has around its batches: a header, a {@link DurableMark} and a {@link Seal}.
  *
  * <p>The header has 256 bytes. All numbers are big-endian, unused bytes are zero:
  *
@@ -37,12 +37,12 @@ public record SegmentFrame(long number, long size, Incarnation incarnation, Segm
     private static final int CONTENT_AT = 56;
     private static final int REUSED_AT = HEADER_BYTES - 1;
 
-    /** Length of mark and seal. */
+    /** The length of the {@link Seal} plus that of the {@link DurableMark}, which format 1 lacks. */
     public static int trailerBytes(SegmentKind kind) {
         return kind == SegmentKind.ORIGINAL ? Stamp.BYTES : 2 * Stamp.BYTES;
     }
 
-    /** Maximum end of the last batch. */
+    /** The offset at which the space for batches ends. */
     public long batchesEnd() {
         return size - trailerBytes(kind);
     }

@@ -55,13 +55,15 @@ public final class SegmentRecovery {
      * @param last the last batch of the log up to there
      */
     public record End(SegmentFile segment, long lastBatchAt, long tail, Chain last) {
-        /** See {@link DurableMark#read}. */
+        /** The sequence number of the batch that the segment's {@link DurableMark} names; -1 if it has no mark. */
         public long marked() {
             return DurableMark.read(segment.volume(), segment.frame());
         }
     }
 
-    /** The numbers of the segments, ascending and without a gap. */
+    /**
+     * The numbers of the segments, ascending. Throws {@link DamagedLogException} if there are none or there is a gap.
+     */
     public List<Long> numbers() throws IOException {
         List<Long> numbers = directory.segmentNumbers();
         if (numbers.isEmpty()) {
@@ -107,7 +109,7 @@ public final class SegmentRecovery {
         }
     }
 
-    /** Opens the segment after those that are open. */
+    /** Opens a segment, and remembers it for the later checks. Call it for each segment, oldest first. */
     public SegmentFile open(SegmentFrame frame, boolean readOnly) {
         Path file = directory.segment(frame.number());
         SegmentFile segment = new SegmentFile(file, frame, files.open(file, readOnly, frame.size()));
@@ -122,9 +124,9 @@ public final class SegmentRecovery {
     }
 
     /**
-     * Checks the seals, without any change.
+     * Checks that the last segment has no {@link Seal}, and that the earlier ones have theirs. Changes no file.
      *
-     * @param torn the bytes after the end, which must not be {@linkplain Tail#isDamaged damaged}
+     * @param torn the bytes after the last readable batch, which must not be {@linkplain Tail#isDamaged damaged}
      */
     public void check(End end, Tail torn) {
         SegmentFile active = end.segment();
@@ -154,7 +156,9 @@ public final class SegmentRecovery {
         makeDurable(end);
     }
 
-    /** All segments but the active one must be sealed. The previous one may be unsealed if the active one is empty. */
+    /**
+     * Each segment but the active one must have a {@link Seal}. The second-last may lack it if the active one is empty.
+     */
     private void checkSeals(boolean isActiveEmpty) {
         for (int i = 0; i < opened.size() - 1; i++) {
             SegmentFile segment = opened.get(i);

@@ -5,12 +5,12 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the intact headers and stamps of a segment's batches among other bytes: damaged ones, or those of the file's
- * earlier use.
+ * Finds the intact headers and end {@link Stamp}s of a segment's batches among other bytes: damaged ones, or those of
+ * the file's earlier use.
  *
  * @param window reads the segment up to the end of its batches
  * @param before the sequence of the last batch before the segment, or a lower one
- * @param isHead whether an intact header of this segment begins at an offset; its checksum depends on the content
+ * @param isHead whether an intact batch header begins at an offset; supplied by the caller, which knows the format
  */
 public record SegmentSearch(
         Window window, SegmentChecksum checksum, SegmentKind kind, long before, LongPredicate isHead) {
@@ -19,10 +19,13 @@ public record SegmentSearch(
 
     private static final int PREFIX_BYTES = SegmentWriter.SEQUENCE_AT + Long.BYTES;
 
-    /** The header or stamp at {@code offset} of batch {@code sequence}, which ends at {@code batchEnd}. */
+    /**
+     * A header or end {@link Stamp} found at {@code offset}. It belongs to batch {@code sequence}, which ends at
+     * {@code batchEnd}.
+     */
     public record Trace(long offset, boolean isHead, long sequence, long batchEnd) {}
 
-    /** The first trace that begins in {@code [from, to)}; null if there is none. */
+    /** The first {@link Trace} that begins in {@code [from, to)}; null if there is none. */
     public @Nullable Trace next(long from, long to) {
         for (long at = window.find(MAGIC_PREFIX, from, to); at >= 0; at = window.find(MAGIC_PREFIX, at + 1, to)) {
             Bytes bytes = window.read(at, PREFIX_BYTES);

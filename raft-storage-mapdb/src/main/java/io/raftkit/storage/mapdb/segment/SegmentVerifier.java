@@ -29,7 +29,7 @@ public final class SegmentVerifier extends DamageRecord {
 
     /** The format of batches. */
     public interface Batches {
-        /** Gives the length of the intact batch at an offset; 0 if there is none. */
+        /** Returns a function from an offset to the length of the intact batch there, or to 0 if there is none. */
         LongUnaryOperator lengthsIn(Window window, SegmentFrame frame);
     }
 
@@ -49,7 +49,10 @@ public final class SegmentVerifier extends DamageRecord {
         }
     }
 
-    /** Sets a retired segment aside if it is damaged, and returns whether it is: its file must not be reused then. */
+    /**
+     * If a segment that was removed from the log is corrupt, tries to keep its file in a {@code damaged-N} directory,
+     * and returns true: the file must then not be reused.
+     */
     public synchronized boolean keepIfDamaged(SegmentFile retired) {
         if (!damaged.remove(retired)) {
             return false;

@@ -28,7 +28,10 @@ public final class SegmentWriter {
     private static final int SMALLEST_BUFFER = 1 << 16;
     private static final int LARGEST_KEPT_BUFFER = 1 << 24;
 
-    /** Writing the {@link DurableMark} costs a block, so it is updated only after this time or 1/16 of a segment. */
+    /**
+     * Writing the {@link DurableMark} costs a block, so a write updates it only after this time, or after 1/16 of a
+     * segment (at least 1 MiB) has been written.
+     */
     private static final long MARK_NANOS = 100_000_000;
 
     private static final int MARKS_PER_SEGMENT = 16;
@@ -57,7 +60,7 @@ public final class SegmentWriter {
         beginAt(tail);
     }
 
-    /** Seals the active segment, and continues in {@code next}, which must be durable. */
+    /** Writes the {@link Seal} of the active segment, and continues in {@code next}, which must be durable. */
     public void roll(SegmentFrame next, Volume nextVolume) {
         Seal.write(volume, frame, last());
         frame = next;
@@ -89,7 +92,7 @@ public final class SegmentWriter {
         return new Chain(sequence, checksum);
     }
 
-    /** Starts a checksum seeded with the place of the next batch. Resets the object returned earlier. */
+    /** Starts a checksum seeded with the {@link Place} of the next batch. Resets the object returned earlier. */
     public CRC32C checksum() {
         return checksums.at(tail);
     }
@@ -113,7 +116,7 @@ public final class SegmentWriter {
                 .putLong(sequence + 1);
     }
 
-    /** Ends the batch, and makes it durable. */
+    /** Appends the closing {@link Stamp} to the batch, then writes and syncs the batch. */
     public void write(ByteBuffer batch) {
         int length = batch.getInt(Integer.BYTES);
         Stamp.put(batch, Stamp.BATCH, checksums.at(tail + length - Stamp.BYTES), sequence + 1);
@@ -137,7 +140,7 @@ public final class SegmentWriter {
                 || nanoTime.getAsLong() - markedAt >= MARK_NANOS;
     }
 
-    /** Records that the last batch is durable, if the format allows it. The next sync makes the mark durable. */
+    /** Writes a {@link DurableMark} for the last batch, except in format 1. The next sync makes the mark durable. */
     public void mark() {
         if (frame.kind() != SegmentKind.ORIGINAL) {
             DurableMark.write(volume, frame, sequence);

@@ -46,7 +46,10 @@ final class SpareFiles {
         this.nanoTime = nanoTime;
     }
 
-    /** Makes the closed file of segment {@code number} a spare. Returns false, with no change, if none is wanted. */
+    /**
+     * Renames the closed file of segment {@code number} for reuse. Returns false, and leaves the file, if the pool is
+     * full, disk space is short, the file has another size, or the rename fails.
+     */
     boolean keep(long number) throws IOException {
         Path file = directory.segment(number);
         checkSpace();
@@ -78,7 +81,7 @@ final class SpareFiles {
         return freeSegments >= 2L * Math.max(FIRST_PLACES, spares);
     }
 
-    /** Removes a spare from the pool, and leaves its file to the caller; null if there is none. */
+    /** Removes a reusable file from the pool, and returns it; null if there is none. */
     @Nullable
     Path take() {
         if (files.isEmpty() && refused > 0) {
@@ -96,7 +99,7 @@ final class SpareFiles {
         return files.isEmpty();
     }
 
-    /** Deletes one spare if space is short, and returns whether it did. */
+    /** Deletes one file of the pool if disk space is short, and returns whether it did. */
     boolean shrink() throws IOException {
         if (!files.isEmpty() && nanoTime.getAsLong() - checkedAt >= CHECK_NANOS) {
             checkSpace();
@@ -104,7 +107,7 @@ final class SpareFiles {
         return !hasSpaceFor(files.size()) && deleteOne();
     }
 
-    /** Deletes one spare, and returns whether there was one. */
+    /** Deletes one file of the pool, and returns whether there was one. */
     boolean deleteOne() throws IOException {
         Path file = files.poll();
         if (file != null) {

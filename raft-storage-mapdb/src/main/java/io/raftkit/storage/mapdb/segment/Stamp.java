@@ -23,12 +23,12 @@ public final class Stamp {
 
     private Stamp() {}
 
-    /** Writes a stamp; {@code place} is a checksum of its place in the log. */
+    /** Writes a stamp; {@code place} is a checksum seeded with the stamp's {@link Place}. */
     public static void put(ByteBuffer target, int magic, CRC32C place, long sequence) {
         target.putInt(magic).putInt(checksum(magic, place, sequence)).putLong(sequence);
     }
 
-    /** The sequence in the stamp at the start of {@code source}, -1 if there is no intact one. */
+    /** The batch sequence number in the stamp at the start of {@code source}; -1 if no intact stamp is there. */
     public static long sequence(Bytes source, int magic, Place place) {
         if (source.length() < BYTES || source.intAt(0) != magic) {
             return -1;

@@ -6,9 +6,10 @@ import org.mapdb.volume.Volume;
 /**
  * The bytes after the last readable batch of a log: nothing, a torn write, or durable batches that are damaged.
  *
- * <p>A batch is written only after the one before it is durable. So an intact header or stamp of batch n proves that
- * batch n - 1 was durable. Their checksums cover their place, so those of a file's earlier use prove nothing. In a file
- * that was filled with zeros, any other byte after the end of a batch also proves that the batch was durable.
+ * <p>A batch is written only after the one before it is durable. So an intact header or end {@link Stamp} of batch n
+ * proves that batch n - 1 was durable. Their checksums cover their {@link Place}, so those of a file's earlier use
+ * prove nothing. In a file that was filled with zeros, any other byte after the end of a batch also proves that the
+ * batch was durable.
  *
  * <pre>
  *   batch 7 | damaged 8 | header of 9 ..        8 was durable
@@ -18,8 +19,8 @@ import org.mapdb.volume.Volume;
  * @param offset the end of the last readable batch
  * @param end the end of the bytes that are known to be written to this segment; {@code offset} if there are none
  * @param isFollowed whether a later write proves that the batch at {@code offset} was durable
- * @param isMarked whether the {@link DurableMark} proves it
- * @param laterHead offset of the first intact header of a batch after that one, -1 if there is none
+ * @param isMarked whether the {@link DurableMark} proves that this batch was durable
+ * @param laterHead offset of the first intact header of a batch after the one at {@code offset}, -1 if there is none
  */
 public record Tail(long offset, long end, boolean isFollowed, boolean isMarked, long laterHead) {
     /**
@@ -54,7 +55,7 @@ public record Tail(long offset, long end, boolean isFollowed, boolean isMarked, 
         return isFollowed || isMarked;
     }
 
-    /** The length of what is left of unreadable batches. */
+    /** The number of bytes known to be written after the last readable batch. */
     public long bytes() {
         return end - offset;
     }

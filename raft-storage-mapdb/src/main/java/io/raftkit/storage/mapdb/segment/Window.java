@@ -12,7 +12,10 @@ public final class Window {
 
     private final Volume volume;
     private final long size;
-    /** Reused for each piece, although {@link Bytes} are otherwise immutable: callers keep nothing that they read. */
+    /**
+     * The buffer of a {@link #passing} window; otherwise null. It is overwritten although {@link Bytes} are normally
+     * immutable: callers keep nothing that they read.
+     */
     private final byte @Nullable [] reused;
 
     private Bytes loaded = Bytes.EMPTY;

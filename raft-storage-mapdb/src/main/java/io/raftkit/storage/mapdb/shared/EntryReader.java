@@ -13,7 +13,7 @@ import java.util.List;
 
 /** One read of a replica's entries, a piece of a segment at a time. */
 final class EntryReader {
-    /** Runs that are further apart are read separately, because the gap is mostly other replicas' data. */
+    /** {@link Run}s that are further apart are read separately, because the gap is mostly other replicas' data. */
     private static final int GAP_BYTES = 256;
 
     private static final int PIECE_BYTES = 1 << 20;
@@ -26,7 +26,7 @@ final class EntryReader {
     private long bytesLeft;
     private boolean isFull;
 
-    /** Runs that are read at once, from a file that was acquired for it. */
+    /** {@link Run}s that are fetched with one read, and their file, which is held open until then. */
     record Piece(SegmentFile file, List<Run> runs) {}
 
     EntryReader(Replica replica, long after, long upTo, long maxBytes) {
@@ -41,7 +41,7 @@ final class EntryReader {
         return entries;
     }
 
-    /** The runs of the next piece; none if the read is complete. */
+    /** The {@link Run}s to fetch with the next file read; empty if no more entries are to be read. */
     List<Run> nextRuns(RunIndex index) {
         List<Run> runs = new ArrayList<>();
         long bytes = 0;
@@ -69,7 +69,7 @@ final class EntryReader {
     }
 
     /**
-     * Reads a piece, and releases its file.
+     * Reads the entries of a {@link Piece}, and releases its file.
      *
      * @throws StorageException if an entry is damaged or cannot be read
      */

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Copies the live data out of one segment, a batch at a time, so that the segment can be deleted. Live data are the
- * entries still in a replica's log, and each replica's newest state section.
+ * entries still in a replica's log, and each replica's newest {@link Section.State}.
  *
- * <p>A copy changes only the place of its entries, and the originals stay until the segment is deleted. So every
+ * <p>Copying changes only where entries are stored, and the originals stay until the segment is deleted. So every
  * replica is whole after each batch, however large it is, and can be written between two batches.
  */
 final class Evacuation {
@@ -44,22 +44,22 @@ final class Evacuation {
         return replica.firstIn(segment, 0, 0) != null;
     }
 
-    /** The replicas of at least {@code bytes} that have entries to copy. */
+    /** The replicas that have entries to copy, and whose whole log has at least {@code bytes}. */
     List<Replica> largerThan(long bytes) {
         return left.stream()
                 .filter(replica -> replica.entryBytes() >= bytes && hasEntries(replica))
                 .toList();
     }
 
-    /** The replica that is being copied; null if all are. */
+    /** The replica that is being copied; null once all have been copied. */
     @Nullable
     Replica current() {
         return left.peek();
     }
 
     /**
-     * The next sections, of at most {@code maxBytes} unless there is only one; none if all is copied. If they are not
-     * written, this evacuation must not be continued.
+     * The next {@link Section}s to write, at most {@code maxBytes} in total unless there is only one; empty once
+     * everything is copied. If they are not written, this evacuation must not be continued.
      *
      * @throws StorageException if an entry of the current replica cannot be read
      */
@@ -76,7 +76,10 @@ final class Evacuation {
         return batch;
     }
 
-    /** Adds the states of compacted replicas. Skips states in this segment, which {@link #copy} has just added. */
+    /**
+     * Adds the {@link Section.State} of each replica whose compaction is not yet on disk, as far as they fit. Skips
+     * states stored in this segment, which {@link #copy} has just added.
+     */
     private void addUnsavedStates() {
         for (Replica replica : replicas.unsaved()) {
             if (!replica.hasStateIn(segment) && !add(replica.stateSection())) {

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Only the oldest is ever freed: a truncation or removal record must outlive the entries that it deletes, or recovery
  * would bring those entries back.
  *
- * <p>Entries may fit so badly into segments that copying gains nothing. After a whole round without success, copying
- * therefore pauses until the log has changed enough.
+ * <p>Entries may fit so badly into segments that copying gains nothing. After a whole round (one pass over all
+ * segments) without success, copying therefore pauses until the log has changed enough.
  */
 final class Reclaimer {
     /** Copying is done in small steps, because a log write may have to wait for one step. */
@@ -41,10 +41,13 @@ final class Reclaimer {
     private final SharedDisk.Events events;
     private @Nullable Evacuation evacuation;
 
-    /** The number of the segment that was active when this round of copying began; 0 while no copying is needed. */
+    /**
+     * The number of the segment that was active when the current pass over all segments began; 0 while no copying is
+     * needed.
+     */
     private long roundEnd;
 
-    /** The bytes that replicas have written or dropped since this round of copying began. */
+    /** The bytes that replicas have written or dropped since the current pass over all segments began. */
     private long changedInRound;
 
     private long writtenSinceStep;
@@ -70,9 +73,10 @@ final class Reclaimer {
     }
 
     /**
-     * Does the next step, and returns whether there was one.
+     * Does one step, if any is due: copies live data out of the oldest segment, removes that segment, or deletes a file
+     * that was kept for reuse. Returns whether it did a step.
      *
-     * @param isShort whether the disk has no space: any garbage of half a segment is then worth copying
+     * @param isShort whether the disk is short of space: copying then starts as soon as it can free half a segment
      */
     boolean step(boolean isShort) throws IOException {
         if (segments.hasSealed() && (evacuation != null || isDue(isShort))) {
@@ -86,7 +90,7 @@ final class Reclaimer {
         return false;
     }
 
-    /** The bytes by which the files exceed the size limit, counting {@code waitingFiles} spare or prepared files. */
+    /** The bytes by which the files exceed the size limit, counting {@code waitingFiles} files for future segments. */
     private long excess(int waitingFiles) {
         long live = segments.liveBytes();
         long limit = 2 * live - live / 8; // less than twice, because the live bytes are in part estimated
@@ -135,7 +139,7 @@ final class Reclaimer {
             return;
         }
         int waiting = files.waitingFiles();
-        // excess() still counts the oldest segment, and its file takes the same space if it is kept as a spare.
+        // excess() still counts the oldest segment, and its file takes the same space if it is kept for reuse.
         writer.removeOldest(options.reuseSegments() && (waiting == 0 || excess(waiting) <= 0));
         events.spaceFreed();
     }
@@ -149,7 +153,7 @@ final class Reclaimer {
         return begun;
     }
 
-    /** Reads the next sections to copy. If entries are unreadable, asks their node to compact them away. */
+    /** Reads the next sections to copy. If entries are unreadable, asks their node to compact, and rethrows. */
     private List<Section> next(Evacuation current, long maxBytes) {
         try {
             return current.next(maxBytes);

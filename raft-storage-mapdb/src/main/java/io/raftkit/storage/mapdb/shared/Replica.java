@@ -12,11 +12,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The durable state of one replica. Recovery and the running log build it in the same way, by applying sections.
+ * The durable state of one replica. Recovery and the running log build it in the same way, by applying
+ * {@link Section}s.
  *
  * <p>The oldest segment may start at any point in a replica's history. Each entry's newest record is in the log, and so
  * are all later truncations, because segments are deleted oldest first. So the sections that are left give the same
- * entries as all sections would, and the newest state tells where they begin.
+ * entries as all sections would, and the newest {@link Section.State} tells where they begin.
  *
  * <p>Changes come one at a time. Its monitor guards the state against readers, and is never held during I/O.
  */
@@ -31,7 +32,7 @@ final class Replica {
     private HardState hardState = HardState.INITIAL;
     private LogId last = LogId.ZERO;
 
-    /** The segment of the newest section with a state; 0 if there is none. */
+    /** The number of the segment with this replica's newest {@link Section.State}; 0 if there is none. */
     private long stateSegment;
 
     private int stateBytes;
@@ -46,7 +47,7 @@ final class Replica {
         return number;
     }
 
-    /** Whether a section with this replica's state was applied, and the replica was not removed since. */
+    /** Whether a {@link Section.State} of this replica was applied, and the replica was not removed since. */
     synchronized boolean exists() {
         return stateSegment != 0;
     }
@@ -76,7 +77,7 @@ final class Replica {
         return index.firstIn(segment, after, maxBytes);
     }
 
-    /** The run with the entry at {@code at}, which must be in the log. */
+    /** The {@link Run} with the entry at index {@code at}, which must be in the log. */
     synchronized Run runWith(long at) {
         return index.get(index.find(at));
     }
@@ -87,12 +88,12 @@ final class Replica {
         return next > last.index() ? 0 : next;
     }
 
-    /** A section that changes nothing, and holds the state. */
+    /** A {@link Section} that holds the current {@link Section.State}, and changes no entries. */
     synchronized Section stateSection() {
         return new Section(number, Section.Kind.WRITE, new Batch(last, false, hardState, List.of()), state());
     }
 
-    /** Applies a durable section, whose records begin at {@code offset}. */
+    /** Applies a durable {@link Section}, whose entries begin at {@code offset} in {@code segment}. */
     synchronized void apply(Section section, long segment, int offset) {
         Batch change = section.change();
         switch (section.kind()) {
@@ -126,7 +127,10 @@ final class Replica {
         stateBytes = bytes;
     }
 
-    /** Drops the entries up to {@code base}, in memory only. A crash undoes this until the state is next written. */
+    /**
+     * Drops the entries up to {@code base}, in memory only. A crash undoes this until the next {@link Section.State} is
+     * written.
+     */
     synchronized void compact(LogId base) {
         state = new Section.State(state().group(), state().incarnation(), base);
         index.dropUpTo(base.index());
@@ -142,8 +146,8 @@ final class Replica {
     }
 
     /**
-     * Chooses the next piece to read and acquires its file; null if the read is complete. The monitor keeps the runs in
-     * the index meanwhile, so their segment cannot be retired before it is acquired.
+     * Chooses the next piece to read and acquires its file; null if the read is complete. The monitor keeps the
+     * {@link Run}s in the index meanwhile, so their segment cannot be removed before it is acquired.
      */
     private synchronized EntryReader.@Nullable Piece plan(EntryReader reader) {
         List<Run> runs = reader.nextRuns(index);

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A replica as the log of its node: collects its changes into one section of the next batch. */
+/** A replica as the log of its node: collects its changes into one {@link Section} of the next batch. */
 final class ReplicaLog implements BlockingLog {
     private final SharedSegmentLog log;
     private final Replica replica;
@@ -84,7 +84,7 @@ final class ReplicaLog implements BlockingLog {
         return next == null ? new BatchBuilder(replica.last(), replica.hardState()) : next;
     }
 
-    /** Makes room for the section as it will be after a change. */
+    /** Reserves space in the next batch for this replica's {@link Section}, at the size it will have after a change. */
     private void resize(BatchBuilder changes, HardState hardState, boolean isReset, long entryBytes)
             throws IOException {
         boolean hasState = isReset || log.isUnsaved(replica);
@@ -98,7 +98,7 @@ final class ReplicaLog implements BlockingLog {
         }
     }
 
-    /** Returns the section, and begins the next one. */
+    /** Returns the collected changes as a {@link Section}, and clears them. */
     Section takeSection() {
         BatchBuilder changes = Objects.requireNonNull(next);
         Batch change = changes.build();

@@ -12,7 +12,7 @@ final class Replicas {
     private final SharedSegments segments = new SharedSegments();
     private final Map<Integer, Replica> byNumber = new LinkedHashMap<>();
 
-    /** The replicas that were compacted since their state was written. */
+    /** The replicas that were compacted since their {@link Section.State} was last written. */
     private final Set<Replica> unsaved = new LinkedHashSet<>();
 
     private int highestNumber;
@@ -37,12 +37,12 @@ final class Replicas {
         return unsaved;
     }
 
-    /** A number that no section in the log has. */
+    /** A replica number that no {@link Section} in the log uses. */
     int unusedNumber() {
         return Math.incrementExact(highestNumber);
     }
 
-    /** Applies a durable section that begins at {@code offset}. */
+    /** Applies a durable {@link Section} that begins at {@code offset}. */
     void apply(Section section, long segment, int offset) {
         Replica replica = byNumber.get(section.replica());
         if (replica == null) {

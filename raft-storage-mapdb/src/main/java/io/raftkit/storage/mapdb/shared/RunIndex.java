@@ -9,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The places of a replica's entries: {@link Run}s by ascending index, in 24 bytes each. There are gaps only while
+ * Where a replica's entries are stored: {@link Run}s by ascending index, in 24 bytes each. There are gaps only while
  * recovery has not yet read all relocated entries. Keeps the live bytes of the segments up to date. Not thread-safe.
  */
 final class RunIndex {
@@ -27,7 +27,7 @@ final class RunIndex {
     private int size;
     private long bytes;
 
-    /** Whether the last run ends with the last record that was written for the replica, so that it can grow. */
+    /** Whether the last {@link Run} ends with the last record that was written for the replica, so that it can grow. */
     private boolean isOpen;
 
     RunIndex(SharedSegments segments) {
@@ -37,7 +37,7 @@ final class RunIndex {
     /** Consecutive entries. */
     record Span(long first, long last) {}
 
-    /** Number of runs. */
+    /** The number of {@link Run}s. */
     int size() {
         return size;
     }
@@ -71,7 +71,7 @@ final class RunIndex {
                 | rest;
     }
 
-    /** Position of the first run that ends at or after {@code index}; {@link #size} if there is none. */
+    /** Position of the first {@link Run} that ends at or after {@code index}; {@link #size} if there is none. */
     int find(long index) {
         int low = 0;
         int high = size;
@@ -90,7 +90,10 @@ final class RunIndex {
         return runs[position * FIELDS] + (runs[position * FIELDS + 2] & COUNT_MASK) - 1;
     }
 
-    /** Removes the entries after the change's {@link Batch#after}, and adds its entries from {@code offset} on. */
+    /**
+     * Removes the entries after the change's {@link Batch#after}, or all entries on a reset. Then adds the change's
+     * entries, which are stored at {@code offset} in {@code segment}.
+     */
     void write(Batch change, long segment, int offset) {
         long kept = change.reset() ? -1 : change.after().index();
         if (size > 0 && last(size - 1) > kept) {
@@ -127,7 +130,7 @@ final class RunIndex {
         }
     }
 
-    /** Divides the entries into runs. The first one continues {@code open}, if there is one and it has room. */
+    /** Divides the entries into {@link Run}s. The first one continues {@code open}, if there is one and it has room. */
     private static List<Run> runs(@Nullable Run open, Batch change, long segment, int offset) {
         List<Run> found = new ArrayList<>(2);
         List<LogEntry> entries = change.entries();
@@ -166,7 +169,7 @@ final class RunIndex {
         return entry.term() != termBefore || entry.type() == EntryType.CONFIGURATION;
     }
 
-    /** Replaces the entries from {@code from} to {@code to}, as far as they are there. */
+    /** Removes any entries with indexes from {@code from} to {@code to}, and inserts {@code others} in their place. */
     private void replace(long from, long to, List<Run> others) {
         int begin = find(from);
         int end = begin;
@@ -204,7 +207,10 @@ final class RunIndex {
         segments.addLive(run.segment(), (long) sign * run.recordBytes());
     }
 
-    /** The first consecutive entries after {@code index} that are in {@code segment}; null if there are none. */
+    /**
+     * The first consecutive entries after {@code index} that are in {@code segment}; null if there are none. Stops
+     * after the {@link Run} that exceeds {@code maxBytes}.
+     */
     @Nullable
     Span firstIn(long segment, long index, long maxBytes) {
         int begin = find(index + 1);

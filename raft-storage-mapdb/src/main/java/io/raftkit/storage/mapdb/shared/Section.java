@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The part of a batch that belongs to one replica.
  *
- * @param replica its number, which is not used again while the log has a section with it
+ * @param replica the replica's number, which is not reused while the log has a section with it
  * @param change see {@link Kind}
- * @param state null if an earlier section has it
+ * @param state the replica's metadata; null if this section does not rewrite it
  */
 record Section(
         int replica, Kind kind, Batch change, @Nullable State state) {
@@ -19,7 +19,7 @@ record Section(
     enum Kind {
         /** Changes the replica as a {@link Batch} changes a standalone node's log. */
         WRITE,
-        /** Holds entries that the replica has already, and changes only their place. */
+        /** Holds entries that the replica has already, and changes only where they are stored. */
         COPY,
         /** Removes the replica. */
         REMOVAL
@@ -28,7 +28,7 @@ record Section(
     /**
      * A replica's metadata. Term, vote and last index are not included, because every {@link Kind#WRITE} has them.
      *
-     * @param base the entry before the first
+     * @param base the entry just before the first one in the replica's log
      */
     record State(GroupId group, Incarnation incarnation, LogId base) {}
 }

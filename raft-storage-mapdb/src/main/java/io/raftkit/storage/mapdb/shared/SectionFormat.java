@@ -55,12 +55,17 @@ final class SectionFormat {
     /** A decoded section, and its length. */
     record Decoded(Section section, int length) {}
 
-    /** Makes a record valid only in its segment and for its replica. */
+    /**
+     * The value that is XORed with a record's checksum, so that it is valid only in its segment and for its replica.
+     */
     static int salt(int segmentSalt, int replica) {
         return segmentSalt ^ (replica * SALT_FACTOR);
     }
 
-    /** Length of a header; {@code stateOf} is null if it has no state. */
+    /**
+     * The length of a section's header. {@code stateOf} is the group in its {@link Section.State}, or null if it has
+     * none.
+     */
     static int headerBytes(HardState hardState, @Nullable GroupId stateOf) {
         int state = stateOf == null ? 0 : STATE_BYTES + stateOf.value().length();
         return HARD_STATE_AT + HardStateFormat.length(hardState) + state;
@@ -75,7 +80,7 @@ final class SectionFormat {
         return headerBytes(section) + LogEntry.sizeBytes(section.change().entries());
     }
 
-    /** Puts a section, and adds its header and the digests of its records to {@code crc}. */
+    /** Encodes a section, and adds its header and each record's length and checksum to {@code crc}. */
     static void put(Section section, ByteBuffer target, CRC32C crc, int segmentSalt) {
         Batch change = section.change();
         Section.State state = section.state();
@@ -134,8 +139,9 @@ final class SectionFormat {
     }
 
     /**
-     * Skips to the next record of a replica: over ends and headers of batches, headers of its sections, and sections of
-     * others. These are not verified; if they are damaged, no valid record is at the result.
+     * Returns the offset of a replica's next record. Skips the ends and headers of batches, the headers of the
+     * replica's sections, and other replicas' sections. These are not verified; if they are damaged, no valid record is
+     * at the result.
      */
     static int nextRecord(Bytes source, int from, int replica) throws CorruptRecordException {
         long at = from;

@@ -52,7 +52,7 @@ record SharedBatch(int length, Chain previous, Chain chain, int replicas, List<S
         return target.putInt(HEADER_CHECKSUM_AT, (int) header.getValue());
     }
 
-    /** Whether an intact header is at this place. */
+    /** Whether an intact batch header begins at {@code place}. */
     static boolean isHead(Window window, Place place) {
         Bytes header = window.read(place.offset(), HEADER_BYTES);
         if (header.length() < HEADER_BYTES || header.intAt(0) != SegmentWriter.MAGIC) {

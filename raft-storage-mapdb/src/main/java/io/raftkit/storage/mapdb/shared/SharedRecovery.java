@@ -32,17 +32,17 @@ final class SharedRecovery {
     private final Observer observer;
     private final Replicas replicas = new Replicas();
 
-    /** The number of replicas that the last batch or header names. */
+    /** The replica count recorded in the batch or segment header that was read last. */
     private int expected;
 
-    /** A log that was read, its end, and the bytes after that. */
+    /** The recovered replicas, the end of the last readable batch, and the bytes after that batch. */
     record Result(Replicas replicas, SegmentRecovery.End end, Tail torn) {}
 
     /** Notified of each batch and segment that is read. */
     interface Observer {
         default void batch(int offset, SharedBatch batch) {}
 
-        /** All readable batches of a segment were reported. */
+        /** Called after {@link #batch} has been called for all readable batches of a segment. */
         default void segment(SegmentRecovery.End end) {}
     }
 

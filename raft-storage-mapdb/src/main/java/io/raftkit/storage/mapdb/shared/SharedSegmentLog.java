@@ -31,7 +31,10 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the changes of all replicas to segments: {@link #sync} writes one batch, with a section for each. */
+/**
+ * Writes the changes of all replicas to segments: {@link #sync} writes one batch, with a {@link Section} for each
+ * changed replica.
+ */
 public final class SharedSegmentLog implements SharedDisk, RiskSource {
     private final NodeId host;
     private final MapDbOptions options;
@@ -58,7 +61,7 @@ public final class SharedSegmentLog implements SharedDisk, RiskSource {
         replicas.all().forEach(replica -> logs.put(replica.state().group(), new ReplicaLog(this, replica)));
     }
 
-    /** The claim of a host to the directory of its log. */
+    /** Creates the {@link Ownership.Claim} that identifies a host as the owner of its log directory. */
     public static Ownership.Claim claim(SharedLog.Context context, Supplier<Incarnation> incarnations) {
         return new Ownership.Claim(
                 context.deployment(), context.self(), true, SharedWriter.FORMAT, context.disk(), incarnations);
@@ -184,7 +187,7 @@ public final class SharedSegmentLog implements SharedDisk, RiskSource {
         }
     }
 
-    /** Adds the section of a replica to the next batch. */
+    /** Registers a changed replica, so that the next batch includes its {@link Section}. */
     void include(ReplicaLog log) {
         changed.add(log);
     }
@@ -205,7 +208,10 @@ public final class SharedSegmentLog implements SharedDisk, RiskSource {
         length = SharedBatch.FRAME_BYTES;
     }
 
-    /** Compacts a replica in memory. Its new base is written with its next section, or before a segment is deleted. */
+    /**
+     * Compacts a replica in memory. The new start of its log is written with its next {@link Section}, or before a
+     * segment is deleted.
+     */
     void compact(Replica replica, LogId upTo) {
         long before = replica.entryBytes();
         replica.compact(upTo);
@@ -213,7 +219,7 @@ public final class SharedSegmentLog implements SharedDisk, RiskSource {
         reclaimer().changed(0, before - replica.entryBytes());
     }
 
-    /** Frees the oldest segment if that is due, and otherwise prepares the next one. */
+    /** Does one {@link Reclaimer} step if one is due, and otherwise one step of preparing the next segment's file. */
     @Override
     public boolean preallocate() throws IOException {
         isRefusing = isRefusing && files.availableSegments() < 2;

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * stay open until it is closed.
  */
 public final class SharedSurvey implements AutoCloseable {
-    /** A running host may delete a segment that is being read. */
+    /** How often to try reading the log: a running host may delete a segment that is being read. */
     private static final int ATTEMPTS = 5;
 
     private final Identity identity;
@@ -81,7 +81,7 @@ public final class SharedSurvey implements AutoCloseable {
                 + " try again when it writes less, or stop it");
     }
 
-    /** The logs of all replicas with their configurations, from one reading; none if the log is damaged. */
+    /** Reads a shared log once, and returns the {@link RecoveredLog} of each replica; empty if the log is damaged. */
     public static Map<GroupId, RecoveredLog> replicasIn(Path log) throws IOException {
         StoreDirectory directory = new StoreDirectory(log);
         try (SharedSurvey survey = of(directory, Identity.read(directory.identity()))) {
@@ -110,7 +110,7 @@ public final class SharedSurvey implements AutoCloseable {
         return replicas.keySet();
     }
 
-    /** The replica of one of the {@link #groups}. */
+    /** The report for the replica of one of the {@link #groups}. */
     public LogReport report(GroupId group) {
         RecoveredLog log = Objects.requireNonNull(replicas.get(group)).summary();
         return report(
@@ -122,7 +122,10 @@ public final class SharedSurvey implements AutoCloseable {
         return new LogReport(owner, shape, segments, damages, List.of(), unfinished);
     }
 
-    /** Passes the entries of one of the {@link #groups}, a run at a time, with the batch in which the run begins. */
+    /**
+     * Passes the entries of one of the {@link #groups} to {@code visitor}, one {@link Run} at a time, with the position
+     * of the batch in which the run begins.
+     */
     public void visit(GroupId group, Consumer<StoredBatch> visitor) {
         Replica replica = Objects.requireNonNull(replicas.get(group));
         LogId after = replica.state().base();

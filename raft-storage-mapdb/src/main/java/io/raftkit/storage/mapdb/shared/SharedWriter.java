@@ -19,8 +19,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes batches of sections, applies them to the {@link Replicas}, and removes segments. Keeps the space that is
- * needed to copy the live bytes of the oldest segment, so that a full disk can be freed. Not thread-safe.
+ * Writes batches of {@link Section}s, applies them to the {@link Replicas}, and removes segments. Keeps the space that
+ * is needed to copy the live bytes of the oldest segment, so that a full disk can be freed. Not thread-safe.
  */
 final class SharedWriter {
     static final int FORMAT = 2;
@@ -37,7 +37,7 @@ final class SharedWriter {
     /** Whether there was neither a file nor space for another segment, when that was last checked. */
     private boolean isLastSegment;
 
-    /** After a failed change of a file, nothing is written any more. */
+    /** The first failure to change a file, other than lack of space. Once it is set, nothing more is written. */
     private @Nullable Throwable failure;
 
     SharedWriter(Ownership ownership, SegmentFiles files, ActiveSegment active, Replicas replicas, long segmentBytes)
@@ -114,7 +114,10 @@ final class SharedWriter {
         fit(length, true);
     }
 
-    /** Starts a new segment if a batch does not fit into the active one. Deletes spare files if the disk is full. */
+    /**
+     * Starts a new segment if a batch does not fit into the active one. If the disk is full, deletes files that were
+     * kept for reuse.
+     */
     void fit(long length, boolean hasEntries) throws IOException {
         while (true) {
             try {
@@ -145,7 +148,7 @@ final class SharedWriter {
         return length;
     }
 
-    /** Makes a batch durable for which there is room. */
+    /** Writes and syncs a batch, and applies it to the replicas. The caller must have made room with {@link #fit}. */
     void write(List<Section> sections) throws IOException {
         write(sections, replicas.all().size());
     }
@@ -209,7 +212,10 @@ final class SharedWriter {
         return SharedBatch.encode(List.of(), replicas.all().size(), SharedBatch.FRAME_BYTES, writer);
     }
 
-    /** Saves compactions if there is room, marks the last batch, and releases all files. */
+    /**
+     * Releases all files. Unless a write has failed, first saves compactions if there is room, and marks the last batch
+     * as durable.
+     */
     void close() throws IOException {
         try {
             if (failure == null) {
