@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
 public final class RaftServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftServer.class);
 
-    /** The time to send the failures of requests that were still pending when the node closed. */
+    /** The time limit for sending the failures of requests that were still pending when the node closed. */
     private static final Duration LAST_ANSWERS = Duration.ofSeconds(1);
 
     private final Served served;
@@ -100,7 +100,7 @@ public final class RaftServer implements AutoCloseable {
         };
     }
 
-    /** For each delay, an executor that runs tasks after it. */
+    /** Maps a delay to an executor that runs each task on {@code timer} after that delay. */
     static Function<Duration, Executor> delays(ScheduledExecutorService timer) {
         return delay -> task -> {
             var unused = timer.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
@@ -108,7 +108,7 @@ public final class RaftServer implements AutoCloseable {
     }
 
     /**
-     * Starts the node, then opens the ports. If that fails, the server is closed.
+     * Starts the node or host, then opens the ports. If that fails, the server is closed.
      *
      * @return this server
      * @throws io.raftkit.error.RaftException if the data is corrupt, or a port cannot be opened

@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  * setting that has no effect is logged as a warning.
  *
  * <p>An address without a host, such as {@code :7100}, is on loopback. A server talks to other machines only with
- * {@link #tls} or {@link #plainText}, and serves them HTTP only with {@link #clientTokenFile} or if they are declared
- * trusted.
+ * {@link #tls} or {@link #plainText}, and serves them HTTP only with {@link #clientTokenFile} or if {@link #plainText}
+ * or the setting {@code openHttp} declares them trusted.
  */
 public final class RaftServerBuilder {
     private final GivenSettings given = new GivenSettings();
@@ -128,7 +128,7 @@ public final class RaftServerBuilder {
         return parsed(Settings.APPLICATION_NAME, name);
     }
 
-    /** The application. To combine several, see {@link io.raftkit.StateMachines}. */
+    /** The application's state machine. To combine several, see {@link io.raftkit.StateMachines}. */
     public RaftServerBuilder stateMachine(StateMachine value) {
         return with(Settings.STATE_MACHINE, value);
     }
@@ -172,7 +172,7 @@ public final class RaftServerBuilder {
         return with(Settings.LOG, value);
     }
 
-    /** Replaces the files in the subdirectory {@code snapshots}. */
+    /** Replaces the default snapshot store, which keeps its files in the subdirectory {@code snapshots}. */
     public RaftServerBuilder snapshots(SnapshotStore value) {
         return with(Settings.SNAPSHOTS, value);
     }
@@ -256,7 +256,7 @@ public final class RaftServerBuilder {
      * permission, and other methods need write permission. On a host, each group has its own routes below
      * {@code /groups/NAME}.
      *
-     * @param create gets the node once it has started
+     * @param create builds the routes; called with the node once that has started
      */
     public RaftServerBuilder routes(Function<RaftNode, RequestHandler> create) {
         return with(Settings.ROUTES, create);

@@ -42,7 +42,7 @@ final class Security implements RiskSource {
     private final AccessPolicy policy;
     private final List<Risk> ofSetup = new ArrayList<>();
 
-    /** Whether the client port has tokens of its own, as before 0.4.0. */
+    /** Whether tokens given in code protect only the client port, and token files do not, as before 0.4.0. */
     private final boolean isPortSeparate;
 
     /** Builds the access policy. Fails if HTTP would be exposed to other machines without protection. */
@@ -73,7 +73,7 @@ final class Security implements RiskSource {
         return policy;
     }
 
-    /** Reads the tokens every second from now on, so that no event loop waits for a disk. */
+    /** If the server has tokens, reloads them every second on {@code timer}, so that no event loop waits for a disk. */
     void start(ScheduledExecutorService timer) {
         policy.start();
         boolean isRefreshedByPort =
@@ -89,7 +89,7 @@ final class Security implements RiskSource {
         }
     }
 
-    /** The rules for HTTP at this address. */
+    /** The access rules for an HTTP port at this address. */
     HttpAuthorizer accessAt(HostPort http) {
         HttpAuthorizer.Options options = new HttpAuthorizer.Options(
                 spec.application().runs() instanceof ApplicationSpec.Groups,
@@ -135,8 +135,9 @@ final class Security implements RiskSource {
     }
 
     /**
-     * Whether a removed node may rejoin by itself. Without spares, a leader automatically removes only observers. Any
-     * other member was removed by an administrator, and must stay removed.
+     * Whether a removed node may rejoin by itself. Requires the setting {@code rejoin}. Without spares (reserve
+     * learners), a leader automatically removes only observers. Any other member was removed by an administrator, and
+     * must stay removed.
      */
     private boolean mayRejoin(Suffrage wanted) {
         return settings.has(Settings.REJOIN) && (settings.hasSpares() || wanted == Suffrage.OBSERVER);

@@ -30,7 +30,7 @@ sealed interface Served extends AutoCloseable permits ServedNode, ServedHost {
 
     ClientPort openClients(String address, ClientPortOptions options);
 
-    /** All routes except the probes. Called once. */
+    /** All HTTP routes except the health probes. Called once. */
     RequestHandler routes(ServerMetrics metrics, OtherServers others);
 
     /** Answers a request for a path below {@code /health/}. */

@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The host of a server, with its directory, log and transport. */
+/** The {@link RaftHost} (many Raft groups) that a server runs, with its directory, log and transport. */
 final class ServedHost implements Served {
     private static final Logger LOG = LoggerFactory.getLogger(RaftServer.class);
 
@@ -177,7 +177,7 @@ final class ServedHost implements Served {
         return builder.givenParts().contains("limits") ? builder : builder.limits(application.limits());
     }
 
-    /** The server's settings come first, so that the application can change them for a group. */
+    /** Configures a group. Applies the server's settings first, so that the application can override them. */
     private void setUp(GroupBuilder group) {
         group.admission(admission);
         application.defaults().accept(group);
@@ -222,7 +222,8 @@ final class ServedHost implements Served {
 
     @Override
     public ClientPort openClients(String address, ClientPortOptions options) {
-        // A drained host has no peers after a restart, and must still direct clients to the other hosts.
+        // A drained host (all its replicas were moved away) has no peers after a restart, and must still direct clients
+        // to the other hosts.
         List<Endpoint> others = plan.file() == null
                 ? List.of()
                 : plan.file().nodes().stream()

@@ -295,7 +295,7 @@ final class ServedNode implements Served {
         node.close();
     }
 
-    /** Closes the node, then its state, and releases the directory. */
+    /** Closes the node, then a closeable on-disk state machine, and releases the directory. */
     @Override
     public void close() {
         List<Exception> failures = closeAll(opened);

@@ -24,7 +24,7 @@ final class ServerMain {
             String advice = refusal instanceof IllegalArgumentException ? "; see --help" : "";
             exit(ErrorText.of(refusal) + advice);
         } catch (NodeStoppedException stopped) {
-            // A node whose version is too old stops itself, perhaps only after start() has returned.
+            // A node whose version is too old for its cluster stops itself, perhaps only after start() has returned.
             if (!(stopped.getCause() instanceof InvalidRequestException)) {
                 throw stopped;
             }

@@ -25,7 +25,7 @@ final class BackgroundSyncWriter {
     static final int MOST_UNSYNCED_BYTES = 8 << 20;
     private static final long IDLE_SECONDS = 5;
 
-    /** One thread for each file that is being written; idle threads end after 5 s. */
+    /** Runs the background syncs, one thread for each sync in progress; idle threads end after 5 s. */
     private static final Executor SYNCS = new ThreadPoolExecutor(
             0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
                 Thread thread = new Thread(task, "snapshot-sync");
@@ -47,7 +47,7 @@ final class BackgroundSyncWriter {
     private long writtenBytes;
     private long syncedBytes;
 
-    /** The data that will be durable when {@link #sync} has succeeded. */
+    /** The number of bytes that will be durable when {@link #sync} has succeeded. */
     private long syncingBytes;
 
     BackgroundSyncWriter(FileChannel channel, Path file) {

@@ -41,7 +41,7 @@ final class ChunkOutput extends OutputStream {
         this.chunks = new ChunkIndex(header.length());
     }
 
-    /** Starts a file. */
+    /** Writes {@code header} to a new file, and returns the output for the chunks after it. */
     static ChunkOutput begin(FileChannel channel, Path file, ByteBuffer header) throws IOException {
         while (header.hasRemaining()) {
             channel.write(header);
@@ -49,7 +49,10 @@ final class ChunkOutput extends OutputStream {
         return new ChunkOutput(channel, file, SnapshotHeader.read(channel, file));
     }
 
-    /** Verifies the next chunk that is already in the file, and continues after it; false if there is no full one. */
+    /**
+     * Verifies the next chunk that is already in the file, and continues after it; false if it is missing, shorter than
+     * a full chunk, or corrupt.
+     */
     boolean resumeChunk() throws IOException {
         if (chunks.end() + CHUNK_HEADER_BYTES > channel.size()) {
             return false;
@@ -74,7 +77,7 @@ final class ChunkOutput extends OutputStream {
         return true;
     }
 
-    /** Cuts off everything after the chunks that were resumed. */
+    /** Truncates the file after the last chunk that {@link #resumeChunk} has verified. */
     void truncate() throws IOException {
         channel.truncate(chunks.end());
         channel.position(chunks.end());

@@ -79,7 +79,8 @@ final class DamagedSnapshots extends DamageRecord implements SnapshotHeaders {
 
     /**
      * Preserves the corrupt snapshots and their linked files in {@code damaged-N}, and returns the originals, which may
-     * now be deleted. Does nothing if no node monitors this store: normal retention then deletes them.
+     * now be deleted. Does nothing if no node has registered for this store's corruption reports ({@code onDamage}):
+     * normal retention then deletes them.
      */
     List<Path> keepAllAside() throws IOException {
         List<Path> found = isWatched() ? List.copyOf(damaged) : List.of();

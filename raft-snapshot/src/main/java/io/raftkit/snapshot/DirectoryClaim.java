@@ -26,7 +26,7 @@ final class DirectoryClaim {
         this.locks = locks;
     }
 
-    /** Fails if another node uses the directory, or has written the snapshots in it. */
+    /** Claims the directory for {@code next}. Fails if another node uses it, or has written the snapshots in it. */
     void take(SnapshotHeader.Owner next) throws IOException {
         if (owner != null && !owner.equals(next)) {
             throw files.belongTo(owner, next);

@@ -6,8 +6,9 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Reports a risk if old snapshots cannot be deleted, because they fill the disk. Deletion must fail after two
- * consecutive snapshots: a single failure is normal on Windows, which cannot delete a file that is being read.
+ * Reports a risk if old snapshots cannot be deleted, because they fill the disk. The risk is reported only if deletion
+ * fails after each of two consecutive snapshots: a single failure is normal on Windows, which cannot delete a file that
+ * is being read.
  */
 final class FailedDeletions implements RiskSource {
 
@@ -26,7 +27,7 @@ final class FailedDeletions implements RiskSource {
         }
     }
 
-    /** Ends the deletions that follow one snapshot. */
+    /** Ends the round of deletions that follows one snapshot. Clears the risk if none of them failed. */
     void roundEnds() {
         if (!failedNow) {
             risks = List.of();

@@ -44,9 +44,9 @@ import org.slf4j.LoggerFactory;
  * <p>A snapshot from another server is received into {@code snapshot-<index>-<term>.raft.part}. This file survives
  * crashes, and complete chunks in it are not requested again.
  *
- * <p>From feature level 2 on, the immutable files of {@link io.raftkit.spi.StateFiles} are not copied into the snapshot
- * file. They are hard links in a directory beside it, {@code <name>.<random>.files}, and are not compressed. Each has
- * one checksum, which a stream verifies before it returns the file's last byte.
+ * <p>From feature level 2 on ({@code Levels}), the immutable files of {@link io.raftkit.spi.StateFiles} are not copied
+ * into the snapshot file. They are hard links in a directory beside it, {@code <name>.<random>.files}, and are not
+ * compressed. Each has one checksum, which a stream verifies before it returns the file's last byte.
  *
  * <p>{@code docs/internals/FORMATS.md} describes the format.
  *
@@ -385,7 +385,7 @@ public final class FileSnapshotStore implements SnapshotStore, CheckpointStore, 
 
     /**
      * Deletes snapshots beyond the number to keep. Corrupt snapshots are counted separately, so that they never
-     * displace an intact fallback. They are limited too, because a corrupt state file is linked into every new
+     * displace an intact fallback. Their number is limited too, because a corrupt state file is linked into every new
      * snapshot.
      */
     private void deleteOlder() {

@@ -6,7 +6,10 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import org.jspecify.annotations.Nullable;
 
-/** The snapshot that was found in a file with this size and modification time. */
+/**
+ * The snapshot that was found in a file with this size and modification time. {@code linked} is the directory of its
+ * {@link LinkedFiles}, or null.
+ */
 record InspectedFile(
         long size,
         FileTime modified,

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  *   files    0: 000000000   1: 1111111
  * </pre>
  *
- * @param directory holds the files, each named by its place in {@code parts}
+ * @param directory holds the files, each named by its index in {@code parts}
  * @param parts in the order of their offsets
  * @param stateCrc the checksum of the whole state
  */
@@ -41,7 +41,7 @@ record LinkedFiles(Path directory, List<Part> parts, int stateCrc) {
         }
     }
 
-    /** A writer or a stream, whose files must not be deleted. */
+    /** An open snapshot writer or stream. A directory of linked files that it uses must not be deleted. */
     interface User {
         boolean uses(Path directory);
     }
@@ -50,7 +50,7 @@ record LinkedFiles(Path directory, List<Part> parts, int stateCrc) {
         return directory.resolve(Integer.toString(number));
     }
 
-    /** The length of all files. */
+    /** The total length of all linked files, in bytes. */
     long bytes() {
         return parts.stream().mapToLong(part -> part.content().length()).sum();
     }

@@ -79,7 +79,10 @@ final class PartialSnapshotFile implements SnapshotStore.Partial, LinkedFiles.Us
         }
     }
 
-    /** The snapshot that a partial file is for; empty if the file is unusable or belongs to another incarnation. */
+    /**
+     * The snapshot that a partial file is for; empty if the file is unusable or was written for another
+     * {@link Incarnation} of this node's storage.
+     */
     static Optional<Snapshot> announcedBy(Path partial, Incarnation receiver) throws IOException {
         try (FileChannel channel = FileChannel.open(partial, READ)) {
             SnapshotHeader header = SnapshotHeader.read(channel, partial);
@@ -146,7 +149,10 @@ final class PartialSnapshotFile implements SnapshotStore.Partial, LinkedFiles.Us
         SnapshotFiles.deleteWithFiles(SnapshotFiles.draft(partial));
     }
 
-    /** Keeps the received bytes, unless a sync has failed: then they can be read, but may be missing on the disk. */
+    /**
+     * Keeps the received bytes for a later attempt. Deletes them if a sync has failed, because they may then be
+     * readable, but missing on the disk.
+     */
     @Override
     public void close() {
         if (ended) {

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable sorted map for state machines. A change creates a new map that shares most nodes with the old one: it
- * copies only the path to the change in a balanced (AVL) tree. So a capture is a single reference, whatever the size of
- * the state, and can be written while later commands are applied:
+ * copies only the path to the change in a balanced (AVL) tree. So a capture (the point-in-time view for a snapshot) is
+ * a single reference, whatever the size of the state, and can be written while later commands are applied:
  *
  * <pre>{@code
  * private PersistentMap<String, Bytes> pairs = PersistentMap.empty();

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Makes {@link PersistentMap} a type of declared states. raft-core finds this class by its name. */
+/**
+ * Lets the state of a {@code DeclaredStateMachine} contain a {@link PersistentMap}. raft-core finds this class by its
+ * name.
+ */
 @SuppressWarnings({"unchecked", "NullAway"}) // forwards the application's keys and values unchanged
 record PersistentMapKind() implements MapKind {
     @Override
@@ -15,8 +18,9 @@ record PersistentMapKind() implements MapKind {
     }
 
     /**
-     * Collects keys while they ascend, as in a snapshot of a {@code PersistentMap}, because each insertion would copy a
-     * path of the tree. A snapshot of another type of map may have any order.
+     * Collects entries in lists while their keys ascend, as in a snapshot of a {@code PersistentMap}, and builds the
+     * tree once, because each insertion would copy a path of the tree. A snapshot of another type of map may have any
+     * order.
      */
     private static final class SortedBuilder implements MapKind.Builder {
         private final List<Comparable<Object>> keys = new ArrayList<>();

@@ -38,13 +38,13 @@ final class ReceivedState {
     private final Path draft;
     private final long sizeBytes;
 
-    /** The files of the last index that are not complete. */
+    /** The files that the last file index ({@link FileLinks}) lists, and that are not completely received yet. */
     private final Deque<FileLinks.Content> expected = new ArrayDeque<>();
 
     /** The first expected file, once writing it has started. */
     private @Nullable OpenFile current;
 
-    /** Whether a sync of the directory has failed. A later one would not make the file's name durable. */
+    /** Whether a sync of the directory has failed. A later sync would not make the file's name durable. */
     private boolean hasLostName;
 
     private boolean isClosed;

@@ -10,8 +10,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Connections on which the server waits for the client. Each wait has a timeout, and the total number or size of the
- * waits is limited. Beyond that limit, the oldest wait of the address with the largest share is aborted. So other hosts
- * are not affected, and a fast client is served even if other clients on its host are slow.
+ * waits is limited. Beyond that limit, the oldest wait of the address with the largest share is aborted. So clients at
+ * other addresses are not affected, and a fast client is served even if other clients at its address are slow.
  */
 final class ClientWaits {
     /** A connection that waits for its client. */
@@ -19,7 +19,7 @@ final class ClientWaits {
         /** The client's address. */
         InetAddress address();
 
-        /** Called when the wait has timed out or was evicted to make room for others. It is no longer counted. */
+        /** Called when the wait has timed out or was evicted to stay within the limit. The wait has already ended. */
         void givenUp(boolean isTimeout);
     }
 

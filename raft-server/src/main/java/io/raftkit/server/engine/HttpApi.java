@@ -37,7 +37,8 @@ public final class HttpApi implements AutoCloseable {
     private static final int BACKLOG = 256;
 
     /**
-     * The limit for the request line, which may contain a value. A shell cannot pass a longer argument to {@code curl}.
+     * The limit for the request line, whose path may contain a value to store. A shell cannot pass a longer argument to
+     * {@code curl}.
      */
     private static final int MAX_LINE_BYTES = 128 << 10;
 
@@ -135,7 +136,7 @@ public final class HttpApi implements AutoCloseable {
     }
 
     /**
-     * Stops listening, and ends each connection after its next answer, or once it is silent.
+     * Stops listening, and ends each connection after its next answer, or once it has been idle for 250 to 500 ms.
      *
      * @return completes when all connections are closed
      */

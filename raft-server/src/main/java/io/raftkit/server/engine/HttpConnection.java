@@ -85,7 +85,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     /** Received data that is not handled yet. A client may send its next request before it has the answer. */
     private final Deque<HttpObject> received = new ArrayDeque<>();
 
-    /** The kind of wait that this connection is in; null while the server processes a request. */
+    /** The set of waits in {@link HttpLimits} that counts this connection; null unless it waits for the client. */
     private @Nullable ClientWaits wait;
 
     /** The concurrency slot of the latest request that was passed to a route. */
@@ -149,7 +149,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         }
     }
 
-    /** Aborts a slow upload with a response, or closes the connection of a client that is idle or does not read. */
+    /**
+     * Aborts a timed-out or evicted upload with an error response, or closes the connection of a client that is idle or
+     * does not read.
+     */
     @Override
     public void givenUp(boolean isTimeout) {
         boolean isUpload = limits.uploads.equals(wait);
@@ -401,7 +404,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         }
     }
 
-    /** Sends a part of the response, and continues when the client has received it. */
+    /** Sends a part of the response, and runs {@code next} once that part is written to the socket. */
     private void send(Object part, int bytes, Runnable next) {
         ChannelFuture sent = channel.writeAndFlush(part);
         if (!sent.isDone()) {
@@ -457,14 +460,14 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         awaitNext();
     }
 
-    /** Waits for the next request, or for the rest of a refused one. */
+    /** Waits for the next request, or for the rest of a refused one. Without keep-alive, ends the connection. */
     private void awaitNext() {
         if (!isKeptAlive && isComplete) {
             channel.close();
             return;
         }
         if (!isKeptAlive && channel instanceof DuplexChannel socket) {
-            // The client closes when it has read the answer. If this side closed now, the client could lose it.
+            // The client closes when it has read the answer. If this side closed now, the client could lose the answer.
             socket.shutdownOutput();
         }
         await(limits.silent, 1);

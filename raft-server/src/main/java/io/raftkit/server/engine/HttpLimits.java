@@ -6,8 +6,8 @@ import java.util.function.LongSupplier;
 /**
  * The limits that all connections of an {@link HttpApi} share. Used on its event loop.
  *
- * <p>Connections that wait for their client are counted apart from requests that the cluster processes, so that silent
- * or slow clients do not keep out others.
+ * <p>Connections that wait for their client are counted apart from requests that the cluster processes, so that idle or
+ * slow clients do not keep out other clients.
  */
 final class HttpLimits {
     /** The time for a client to begin a request, to send its body, or to read the answer. */
@@ -19,19 +19,22 @@ final class HttpLimits {
     /** The memory that a connection needs in addition to a body. */
     static final int CONNECTION_BYTES = 16 << 10;
 
-    /** Connections without a request. */
+    /** Connections that wait for their next request, or for the rest of a refused one; each counts as 1. */
     final ClientWaits silent;
 
-    /** Connections that send a body; in bytes, because each body needs memory until it is complete. */
+    /**
+     * Connections that are receiving a request body; limited in bytes, because each body needs memory until it is
+     * complete.
+     */
     final ClientWaits uploads;
 
-    /** Connections whose client has not read the answer yet; in bytes, like uploads. */
+    /** Connections whose client has not read the answer yet; limited in bytes, like uploads. */
     final ClientWaits answers;
 
-    /** Requests that wait for their route. */
+    /** Requests that wait for the response of their {@code RequestHandler}. */
     final PendingRequests pending;
 
-    /** Whether the server is stopping, so that each answer is the last one of its connection. */
+    /** Whether the server is stopping, so that a connection closes after its answer unless more data has arrived. */
     boolean isStopping;
 
     /** @param clock in nanoseconds */

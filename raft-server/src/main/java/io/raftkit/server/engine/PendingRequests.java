@@ -30,7 +30,7 @@ final class PendingRequests {
     private final long evictableNanos;
     private final LongSupplier clock;
 
-    /** The oldest first. */
+    /** The occupied slots, the oldest first. */
     private final Set<Place> taken = new LinkedHashSet<>();
 
     /** @param clock in nanoseconds */
@@ -83,7 +83,7 @@ final class PendingRequests {
             }
         }
 
-        /** Frees the slot. Further calls do nothing. */
+        /** Frees the slot without a response, and cancels the route's queued queries. Further calls do nothing. */
         void release() {
             client = null;
             if (taken.remove(this)) {

@@ -31,16 +31,19 @@ final class Census {
     /** The number of replicas whose health reports a problem, by the name of its cause. */
     final Map<String, Integer> causes = new TreeMap<>();
 
-    /** The number of member failures that the weakest group can tolerate; empty if no replica knows its number. */
+    /**
+     * The number of member failures that the weakest group can tolerate; empty if no replica here knows that number for
+     * its group.
+     */
     final OptionalInt toleratedFailures;
 
     final long takenAt;
     final List<Risk> risks;
 
-    /** The groups that count this host as a member, and have no replica here. */
+    /** The number of groups that count this host as a member, and have no replica here. */
     final int missing;
 
-    /** The replicas that have failed or could not start. Those that the application leaves closed do not count. */
+    /** The number of replicas that have failed or could not start, without those that the application leaves closed. */
     int failed;
 
     int leaders;

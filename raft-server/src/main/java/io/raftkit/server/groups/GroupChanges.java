@@ -52,7 +52,10 @@ record GroupChanges(HostView view, OtherServers others, HostOperations operation
                 : done(new WholeGroups(self(), hosts(request)).create(group, members), ids);
     }
 
-    /** {@code DELETE /groups/NAME}: removes the group from all members that this replica knows. */
+    /**
+     * {@code DELETE /groups/NAME}: removes the group from all members that this replica knows, or with {@code ?local}
+     * only from this host.
+     */
     CompletableFuture<HttpResponse> remove(GroupId group, HttpRequest request) {
         if (Input.query(request, LOCAL).flag(LOCAL)) {
             return done(operations.remove(group), List.of(self()));
@@ -125,7 +128,7 @@ record GroupChanges(HostView view, OtherServers others, HostOperations operation
         return new HostsOverHttp(view, others, operations, request);
     }
 
-    /** The answer of a long change, or after some seconds a 202 that says how to follow it. */
+    /** Returns {@code answer}, which completes as a 202 with the text {@code advice} if it takes more than 8 s. */
     static CompletableFuture<HttpResponse> orAccepted(CompletableFuture<HttpResponse> answer, String advice) {
         return answer.completeOnTimeout(
                 CodedResponses.of(FailureCode.UNDER_WAY, advice), ANSWER_SECONDS, TimeUnit.SECONDS);

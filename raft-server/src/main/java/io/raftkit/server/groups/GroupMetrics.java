@@ -9,7 +9,7 @@ import java.util.Map;
 
 /**
  * Per-group meters. They need more heap than an idle group itself, so they are created on first request, and dropped
- * when the group's node closes or they become the least recently used.
+ * when the group's node closes or when a 33rd group is requested and they are the least recently used.
  */
 final class GroupMetrics {
     private static final int MAX_GROUPS = 32;

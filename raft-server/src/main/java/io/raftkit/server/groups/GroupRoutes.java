@@ -70,8 +70,8 @@ public final class GroupRoutes {
     }
 
     /**
-     * Forwards a request of the live page to other hosts, for a group that does not run here, and returns the first
-     * successful answer. The browser may be unable to reach those hosts itself.
+     * Forwards a request of the web page {@code /ui} to other hosts, for a group that does not run here, and returns
+     * the first successful answer. The browser may be unable to reach those hosts itself.
      */
     private CompletableFuture<HttpResponse> askOthers(GroupId group, String rest, HttpRequest request) {
         Collection<NodeId> hosts = OF_ANY_MEMBER.contains(rest)

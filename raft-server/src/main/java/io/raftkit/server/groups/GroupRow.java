@@ -21,10 +21,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One replica of a host at one moment. Reading it sends no message, so a quiet group stays quiet.
+ * One replica of a host at one moment. Reading it sends no message, so it does not wake a quiet (idle, heartbeat-free)
+ * group.
  *
  * @param status null for a stored group without a node
- * @param peers the other members
+ * @param peers the other members; empty unless the node is live
  */
 record GroupRow(
         GroupId name,
@@ -68,7 +69,10 @@ record GroupRow(
         return risks.stream().anyMatch(risk -> risk.kind().isAlarm());
     }
 
-    /** The sort order for operators: 0 for a health problem, 1 for an alerting risk, 2 if degraded, and 3 otherwise. */
+    /**
+     * The sort order for operators: 0 for a health problem, 1 for a {@link Risk} that needs action, 2 if disconnected
+     * from a member, and 3 otherwise.
+     */
     int rank() {
         return isTroubled() ? 0 : isAtRisk() ? 1 : isDegraded() ? 2 : 3;
     }

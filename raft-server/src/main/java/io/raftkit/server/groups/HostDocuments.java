@@ -168,8 +168,8 @@ record HostDocuments(HostView view, HostHealth health, HostOperations operations
     }
 
     /**
-     * {@code GET /ui/hosts/ID}: the summary and the first groups of that host. With {@code ?facts}, fetches the
-     * {@link HostFacts} of that host instead; this works only for other hosts.
+     * {@code GET /ui/hosts/ID}: the summary of that host and up to 50 of its groups, those with problems first. With
+     * {@code ?facts}, fetches the {@link HostFacts} of that host instead; this works only for other hosts.
      */
     CompletableFuture<HttpResponse> forPage(NodeId id, HttpRequest request) {
         if ("facts".equals(request.rawQuery())) {

@@ -26,8 +26,9 @@ import java.util.stream.Collectors;
  *
  * <ul>
  *   <li>{@code /health/live}: the parts that all groups share work;
- *   <li>{@code /health/ready}: also, each stored group has caught up once since the start, or cannot; this release
- *       can run them all; and at most half of the groups have failed here, or are missing;
+ *   <li>{@code /health/ready}: also, each stored group has caught up once since the start, or has a problem that
+ *       waiting does not fix; this release can run them all; and at most half of the groups have failed here, or are
+ *       missing;
  *   <li>{@code /health/serving}: also, more than half of the groups can serve clients now.
  * </ul>
  */
@@ -47,7 +48,7 @@ public final class HostHealth {
     private final HostView view;
     private final Duration electionTimeout;
 
-    /** The groups that have not caught up since the start, each with its latest read. */
+    /** The nodes that must still catch up before the host is ready, each with its latest linearizable read. */
     private final Map<RaftNode, CompletableFuture<?>> starting = new ConcurrentHashMap<>();
 
     /** The health of a host that has just started its stored groups. */
@@ -59,7 +60,8 @@ public final class HostHealth {
 
     /**
      * Confirms with one linearizable read per group that the group has caught up. The read is sent as soon as the group
-     * has a leader, before it becomes quiescent. The timer stops when no group is left.
+     * has a leader, before the idle group stops its heartbeats. Skips groups with a lasting problem or without a leader
+     * for ten election timeouts. Repeats on {@code timer} until no group is left.
      */
     public void catchUpOn(ScheduledExecutorService timer) {
         starting.forEach((node, read) -> {
@@ -75,12 +77,12 @@ public final class HostHealth {
         }
     }
 
-    /** The number of groups that have not caught up since the start. */
+    /** The number of groups that must still catch up before the host is ready. */
     int starting() {
         return starting.size();
     }
 
-    /** Whether the host is ready, although most of its groups cannot serve. */
+    /** Whether the host passes the readiness probe, although at most half of its groups can serve clients. */
     public boolean waitsForOthers() {
         return view.host().failure().isEmpty()
                 && starting.isEmpty()

@@ -126,13 +126,13 @@ public final class HostRoutes implements RequestHandler, HostListener {
         };
     }
 
-    /** A route with one method and no parameters. */
+    /** Calls {@code answer} if the request has this method and no query parameters; otherwise refuses it. */
     private static CompletableFuture<HttpResponse> only(
             String method, HttpRequest request, Supplier<CompletableFuture<HttpResponse>> answer) {
         if (!request.method().equals(method)) {
             return notAllowed(request, method);
         }
-        var unused = Input.query(request); // checks it
+        var unused = Input.query(request); // throws if the query has any parameter
         return CodedResponses.answered(answer);
     }
 

@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 
 /** What a server knows about its host and the other hosts. Thread-safe. */
 public final class HostView implements HostListener {
-    /** How long a census is cached, so that frequent probes do not each scan all groups. */
+    /**
+     * How long a {@link Census} (the status of all replicas) is cached, so that frequent probes do not each scan all
+     * groups.
+     */
     private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final RaftHost host;
@@ -64,7 +67,7 @@ public final class HostView implements HostListener {
         changed();
     }
 
-    /** Invalidates the cached census. */
+    /** Invalidates the cached {@link Census}, the status of all replicas. */
     public void changed() {
         latest = null;
     }
@@ -85,7 +88,7 @@ public final class HostView implements HostListener {
     Endpoint resolve(String text) {
         if (text.contains("=")) {
             Endpoint endpoint = Endpoint.parse(text);
-            var unused = Addresses.parse(endpoint.address()); // checks it
+            var unused = Addresses.parse(endpoint.address()); // throws if the address is malformed
             return endpoint;
         }
         NodeId id = NodeId.of(text);

@@ -12,11 +12,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parameters in the query of a request, or the fields of its JSON body. All methods throw {@link
- * IllegalArgumentException} with the expected form.
+ * The parameters in the query of a request, or the fields of its JSON body. Invalid input causes an
+ * {@link IllegalArgumentException} that says what was expected.
  */
 record Input(Map<String, @Nullable Object> values, String form) {
-    /** The query, which may have these parameters. One without a value is {@code true}. */
+    /** Parses the query, which may have only these parameters. A parameter without a value is {@code true}. */
     static Input query(HttpRequest request, String... names) {
         Map<String, @Nullable Object> values = new HashMap<>();
         String query = request.rawQuery();
@@ -28,7 +28,7 @@ record Input(Map<String, @Nullable Object> values, String form) {
         return new Input(values, form).only("parameter", names);
     }
 
-    /** The body, which may be empty or an object with these fields. */
+    /** Parses the body, which must be empty or a JSON object with no fields other than {@code names}. */
     static Input body(HttpRequest request, String example, String... names) {
         String form = "expected " + example;
         try {
@@ -59,7 +59,7 @@ record Input(Map<String, @Nullable Object> values, String form) {
         return values.containsKey(name);
     }
 
-    /** Empty if it is absent. */
+    /** The value of a parameter or field as text; an empty string if it is absent. */
     String text(String name) {
         return has(name) ? scalar(name, values.get(name)) : "";
     }

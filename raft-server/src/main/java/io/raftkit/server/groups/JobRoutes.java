@@ -17,8 +17,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The routes that jobs use to survey hosts and run steps. Other hosts may serve HTTP only to their own machines, so
- * this host asks them at their client ports, with the token of the request.
+ * The routes with which jobs (administrative operations on many groups, such as a drain) collect the state of all
+ * hosts, and run a {@link Step} on one host. Other hosts may serve HTTP only to their own machines, so this host asks
+ * them at their client ports, with the token of the request.
  */
 final class JobRoutes {
     private static final String FACTS = "facts";
@@ -41,7 +42,7 @@ final class JobRoutes {
         return String.valueOf(request.rawQuery()).startsWith(FACTS + "=");
     }
 
-    /** {@code GET /groups?facts=own} and {@code GET /groups?facts=all}. */
+    /** {@code GET /groups?facts=own} returns this host's {@code HostFacts}; {@code facts=all} asks all hosts. */
     CompletableFuture<HttpResponse> facts(HttpRequest request) {
         CompletableFuture<Bytes> text = switch (Input.query(request, FACTS).text(FACTS)) {
             case "own" -> CompletableFuture.completedFuture(DeploymentText.encode(operations.facts()));
@@ -52,8 +53,9 @@ final class JobRoutes {
     }
 
     /**
-     * {@code POST /groups?host=ID&attempt=NAME}: runs one step of a job. If the client repeats the request after a 202
-     * response, it waits for the step that is already running instead of starting it again.
+     * {@code POST /groups?host=ID&attempt=NAME}: runs the {@link Step} in the body on that host. If the client repeats
+     * the request after a 202 response, the new request waits for the step that is already running instead of starting
+     * it again.
      */
     CompletableFuture<HttpResponse> run(HttpRequest request) {
         Input query = Input.query(request, "host", "attempt");

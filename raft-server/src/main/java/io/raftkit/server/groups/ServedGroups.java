@@ -36,8 +36,8 @@ public final class ServedGroups implements HostListener {
     }
 
     /**
-     * The recorded events of a group. If its node was closed since the request found it, returns an empty record and
-     * does not store it.
+     * The recorded events of a group. If its node was closed since the request found it, returns a new, empty
+     * {@link NodeEvents} that is not stored.
      */
     NodeEvents eventsOfRunning(GroupId group) {
         NodeEvents found = events.get(group);
@@ -48,7 +48,7 @@ public final class ServedGroups implements HostListener {
         return routes.getOrDefault(group, ServerRoutes.NONE);
     }
 
-    /** The largest body that the routes of any group accept. */
+    /** The largest body limit, in bytes, of the application's routes of any group started so far. */
     int maxValueBytes() {
         return maxValueBytes.get();
     }

@@ -39,12 +39,12 @@ public record HttpResponse(
 
     private static final String CONTENT_TYPE = "Content-Type";
 
-    /** The rest of a long body. The server asks for a part when the client has received the one before. */
+    /** The rest of a long body. The server asks for a part when it has written the previous part to the socket. */
     public interface Rest extends AutoCloseable {
         /** The next part; empty after the last. */
         CompletableFuture<Bytes> next();
 
-        /** Called when the client has disconnected, or after the last part. */
+        /** Called after the last part, or when no more parts are needed, as after a disconnect or for {@code HEAD}. */
         @Override
         void close();
     }
@@ -86,7 +86,7 @@ public record HttpResponse(
         return new HttpResponse(NO_CONTENT, Map.of(), Bytes.EMPTY);
     }
 
-    /** The path exists, but not with this method. */
+    /** A 405 response: the path exists, but only with the methods in {@code allowed}. */
     public static HttpResponse methodNotAllowed(HttpRequest request, String allowed) {
         String line = request.method() + " is not supported for " + request.rawPath() + ": use " + allowed;
         return new HttpResponse(

@@ -28,8 +28,8 @@ public final class ActiveSnapshots {
     public void progressed(SnapshotProgress progress) {
         boolean isDone = progress.activity() != SnapshotProgress.Activity.TAKING
                 && progress.doneBytes() == progress.totalBytes();
-        // Only outgoing transfers are tracked per peer, because one incoming snapshot may come from several members in
-        // turn.
+        // Only outgoing transfers are tracked per peer, because one incoming snapshot may come from several members,
+        // one after the other.
         NodeId peer = progress.activity() == SnapshotProgress.Activity.SENDING ? progress.peer() : null;
         Transfer transfer = new Transfer(progress.activity(), peer);
         if (isDone) {

@@ -26,7 +26,7 @@ public final class Announcements {
     private static final Logger LOG = LoggerFactory.getLogger(Announcements.class);
     private static final Duration RETRY = Duration.ofMinutes(1);
 
-    /** Empty while the node does not run. */
+    /** Supplies the node's {@link Administration}; empty while the node does not run. */
     private final Supplier<Optional<Administration>> node;
 
     private final Function<Duration, Executor> timer;
@@ -43,7 +43,10 @@ public final class Announcements {
         this.timer = timer;
     }
 
-    /** Records a new configuration. Every node does this, because any node may be the leader when the hour ends. */
+    /**
+     * Starts the one-hour timer for each new member of the configuration that has never connected. Every node does
+     * this, because any node may be the leader when the hour ends.
+     */
     public void configured(Configuration configuration) {
         configuration.members().stream()
                 .filter(Announcements::isAwaited)

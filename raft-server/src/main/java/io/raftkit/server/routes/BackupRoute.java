@@ -16,7 +16,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * {@code POST /backup}, in front of other routes. Its answer consists of the pieces of a {@link BackupSender}, each
- * after its length. The status is sent before the snapshot exists, so a failure is the last piece.
+ * after its length. The status is sent before the snapshot exists, so a failure is reported in the last piece, not by
+ * the HTTP status.
  */
 public final class BackupRoute implements RequestHandler {
     static final String PATH = "/backup";

@@ -39,7 +39,7 @@ public final class CodedResponses {
                 : of(code, ErrorText.of(FailureCode.cause(failure)));
     }
 
-    /** The response to a change of members or leader. */
+    /** The response to a failed change of members or leader, with its {@link FailureCode} in a header. */
     static HttpResponse ofChange(Throwable failure) {
         return FailureCode.given(failure).isPresent()
                 ? of(failure)

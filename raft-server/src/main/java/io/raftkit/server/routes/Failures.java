@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class Failures {
     private static final Logger LOG = LoggerFactory.getLogger(Failures.class);
 
-    /** The system property that also sends the text of an unexpected exception to the client. */
+    /** If this system property is true, the client gets the text of an unexpected exception, not only the log. */
     private static final String SHOW_FAILURES = "io.raftkit.showRouteFailures";
 
     private Failures() {}
@@ -85,7 +85,7 @@ public final class Failures {
                 : response;
     }
 
-    /** The text of an application's exception may contain secrets, so only the log gets it. */
+    /** The text of an application's exception may contain secrets, so by default only the log gets it. */
     private static HttpResponse unexpected(Throwable cause) {
         String id = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
         LOG.error("a route has failed (failure {})", id, cause);

@@ -5,10 +5,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A path below {@code /groups/} on a host. Authorization and routing both read it here, so that they agree.
+ * A path below {@code /groups/} on a host. Authorization and routing both parse it with this class, so that they agree.
  *
- * @param name as it was sent, which may not be a valid group name
- * @param rest empty for the group itself, otherwise with the leading slash
+ * @param name the group's name as it was sent, which may be invalid
+ * @param rest the path after the name, with its leading slash; empty for the group itself
  */
 public record GroupPath(String name, String rest) {
     public static final String GROUPS = "/groups";
@@ -43,7 +43,7 @@ public record GroupPath(String name, String rest) {
                         .isPresent();
     }
 
-    /** Whether the path is the live page of a group. */
+    /** Whether the path is {@code /groups/NAME/ui}, the web page that shows a group. */
     static boolean isPage(String path) {
         return of(path).filter(each -> each.rest.equals("/ui")).isPresent();
     }

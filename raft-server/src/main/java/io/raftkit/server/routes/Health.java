@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * Answers the probes of Kubernetes or another supervisor. Needs no token.
  *
  * <ul>
- *   <li>{@code /health/live}: this process works, whatever the others do;
+ *   <li>{@code /health/live}: this process works, whatever the other nodes do;
  *   <li>{@code /health/serving}: this node reads the latest state, so it knows a leader and has caught up;
  *   <li>{@code /health/ready}: the same, or this node has had no leader for ten election timeouts. It then counts as
  *       ready, so that a supervisor that starts nodes one by one goes on to start the others.
@@ -54,7 +54,7 @@ public final class Health {
         };
     }
 
-    /** Whether the node has known no leader for longer than an election takes. */
+    /** Whether the node is live, and has known no leader for at least ten election timeouts. */
     public static boolean waitsForOthers(NodeHealth node, Duration electionTimeout) {
         Duration limit = electionTimeout.multipliedBy(MAX_TIMEOUTS_WITHOUT_LEADER);
         return node.isLive() && node.withoutLeader().compareTo(limit) >= 0;

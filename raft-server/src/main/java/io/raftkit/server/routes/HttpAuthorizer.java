@@ -29,7 +29,7 @@ public final class HttpAuthorizer {
      *
      * @param isHost whether the server hosts groups; otherwise, the paths of groups are the application's
      * @param isOpen whether requests without a token may come from any web page, and use any name for the server
-     * @param isAdminOpen whether a clients' token leaves administration on loopback open, as in 0.1.0
+     * @param isAdminOpen whether administration on loopback needs no token even if clients need one, as in 0.1.0
      */
     public record Options(boolean isHost, boolean isOpen, boolean isAdminOpen) {}
 
@@ -49,7 +49,7 @@ public final class HttpAuthorizer {
     }
 
     /**
-     * Checks that clients on other machines need a token.
+     * Checks that clients on other machines need a token, unless the setting {@code openHttp} is on.
      *
      * @throws BadInputException if they do not
      */

@@ -9,9 +9,9 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Forwards a request to readmit a member that has lost its data to the leader's server. Only the leader knows the
- * member's new incarnation.
+ * member's new incarnation (the identity of its new storage).
  *
- * @param next answers the requests
+ * @param next answers every request that is not forwarded
  */
 public record LeaderRequests(RaftNode node, OtherServers others, RequestHandler next) implements RequestHandler {
     @Override

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code POST /members} adds one: {@code {"id": 4, "addr": "host:port"}};
  *   <li>{@code DELETE /members/{id}} removes one, also the leader itself;
  *   <li>{@code POST /members/{id}/readmit} re-adds a member that has lost its data;
- *   <li>{@code POST /members/{id}/replace} takes the next step to replace a member by the one in the body;
+ *   <li>{@code POST /members/{id}/replace} replaces a member by the one in the body, in two calls: the first adds the
+ *       successor, and the second promotes it and removes the old member;
  *   <li>{@code POST /leader} or {@code /leader/{id}} transfers leadership.
  * </ul>
  */

@@ -43,7 +43,7 @@ public final class MembersDocument {
         return Json.write(document);
     }
 
-    /** The index of the entry with the new configuration. */
+    /** The JSON answer to a membership change: the index of the entry with the new configuration. */
     static byte[] changed(long configurationIndex) {
         return Json.write(Map.of("configurationIndex", configurationIndex));
     }
@@ -63,7 +63,7 @@ public final class MembersDocument {
     /**
      * Reads a member to add. Its default suffrage is learner, which becomes a voter once it has caught up.
      *
-     * @throws IllegalArgumentException with the expected form
+     * @throws IllegalArgumentException if the body is malformed; the message shows the expected form
      */
     public static Member parse(Bytes body) {
         Map<String, @Nullable Object> document = read(body);

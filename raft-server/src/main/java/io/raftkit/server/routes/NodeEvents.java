@@ -42,12 +42,15 @@ public final class NodeEvents implements NodeListener {
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private final ActiveSnapshots snapshots = new ActiveSnapshots(System::nanoTime);
 
-    /** The reason why this new node does not take part, and the remedy; null if there is no problem. */
+    /**
+     * Why this node, which belongs to no cluster yet, cannot bootstrap or join one, and the remedy; null if there is no
+     * problem.
+     */
     private volatile @Nullable String obstacle;
 
     private volatile @Nullable Announcements announcements;
 
-    /** Whether another node has reported that this node was removed. Its own log may lack the entry that removed it. */
+    /** Whether another node has reported that this node was removed. The local log may lack the removal entry. */
     private volatile boolean isRemoved;
 
     public NodeEvents(ServerPlan plan, FormerMembers former) {

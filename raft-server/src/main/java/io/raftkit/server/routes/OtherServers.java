@@ -83,7 +83,7 @@ public final class OtherServers {
         return new OtherServers(addresses, advertised, clients, path);
     }
 
-    /** The client for this server's own scheme, and the one for servers that demand HTTPS. */
+    /** Two HTTP clients: one for this server's scheme (HTTP or HTTPS), and one for servers that demand HTTPS. */
     private static final class Clients {
         private final LazyClient own;
         private final Supplier<Optional<HttpsTrust>> trust;

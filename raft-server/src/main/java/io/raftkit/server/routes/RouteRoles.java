@@ -5,7 +5,7 @@ import io.raftkit.server.http.HttpRequest;
 import java.util.Optional;
 import java.util.Set;
 
-/** The role that each HTTP request needs. */
+/** The access {@link Role} that each HTTP request needs. */
 public final class RouteRoles {
     private static final String PAGE = "/ui";
     private static final String HOSTS = PAGE + "/hosts";
@@ -13,7 +13,7 @@ public final class RouteRoles {
 
     private RouteRoles() {}
 
-    /** Empty for the live page, which contains no data, and prompts for a token. */
+    /** The role that the request needs; empty for the web page {@code /ui}, which has no data and asks for a token. */
     static Optional<Role> needed(HttpRequest request, boolean isHost) {
         String path = request.rawPath();
         boolean isAdministration = isHost ? GroupPath.isAdministration(path) : ServerRoutes.isAdministration(path);
@@ -43,7 +43,7 @@ public final class RouteRoles {
         return DOCUMENTS.contains(path) || isOfLivePage(path);
     }
 
-    /** Whether a node's live page serves the path. A path with an equals sign is the application's. */
+    /** Whether the path is {@code /ui} or below it. A path with an equals sign is the application's. */
     public static boolean isOfLivePage(String path) {
         return path.indexOf('=') < 0 && (path.equals(PAGE) || path.startsWith(PAGE + "/"));
     }

@@ -65,7 +65,8 @@ public final class ServerMetrics implements AutoCloseable {
      * Begins to measure a node or a host.
      *
      * @param unbind removes the meters of {@code raft}
-     * @param application its registry, which gets only those meters; null to create one
+     * @param application the application's registry, which gets only the meters of {@code raft}; null to create a
+     *     registry that also measures the JVM
      */
     public static ServerMetrics of(MeterBinder raft, Runnable unbind, @Nullable MeterRegistry application) {
         MeterRegistry registry = application == null ? newRegistry() : application;

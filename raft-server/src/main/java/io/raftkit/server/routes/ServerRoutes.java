@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * The routes that every server has, in front of those of the application.
+ * The built-in routes of a node, in front of those of the application.
  *
  * <ul>
  *   <li>{@code GET /status} and {@code /metrics} describe the node;

@@ -14,7 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * {@code POST /members/{id}/rebuild[/{source}]} and {@code /members/{id}/accept}, forwarded to that member's server.
+ * {@code POST /members/{id}/rebuild[/{source}]} and {@code /members/{id}/accept}, which rebuild or accept the state of
+ * a member's state machine ({@link StateRepairs}). They are forwarded to that member's server.
  *
  * @param next answers all other paths
  */

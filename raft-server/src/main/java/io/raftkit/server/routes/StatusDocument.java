@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 public final class StatusDocument {
     private StatusDocument() {}
 
-    /** The RaftKit version, the cluster id (null before bootstrap), and the active and supported levels. */
+    /**
+     * The RaftKit version, the cluster id (null before bootstrap), and the active and supported feature level and
+     * application version ({@link Levels}).
+     */
     public static Map<String, @Nullable Object> versions(Configuration configuration, RaftNode node) {
         Levels supported = node.supportedLevels();
         ClusterId cluster = configuration.clusterId();
@@ -52,7 +55,10 @@ public final class StatusDocument {
         return document;
     }
 
-    /** The status without versions; {@code obstacle} says why the node does not take part, or refuses writes. */
+    /**
+     * The status fields, without those of {@link #versions}; {@code obstacle} says why the node does not take part, or
+     * refuses writes.
+     */
     static Map<String, @Nullable Object> fields(
             NodeStatus status,
             NodeHealth health,

@@ -11,8 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * {@code POST /members/version/{number}/confirm}. It is below {@code /members}, because applications may use any other
- * path.
+ * {@code POST /members/version/{number}/confirm}, which lets an application version that waits for confirmation become
+ * active. The path is below {@code /members}, because applications may use any other path.
  *
  * @param next answers all other paths
  */

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a server runs.
  *
- * @param routes those of the node, or of each group; null for none
- * @param metrics null for a registry of the server's own
+ * @param routes creates the application's HTTP routes for the node, or for each group; null for none
+ * @param metrics the application's meter registry; null if the server creates one
  */
 public record ApplicationSpec(
         Runs runs,
@@ -36,7 +36,7 @@ public record ApplicationSpec(
     /** One state machine, or many. */
     public sealed interface Runs {}
 
-    /** A standalone node. It has either {@code onHeap} or {@code onDisk}. */
+    /** A node that runs without a host. Its state machine is either {@code onHeap} or opened by {@code onDisk}. */
     public record Standalone(
             RaftNodeBuilder builder,
             @Nullable StateMachine onHeap,
@@ -44,7 +44,7 @@ public record ApplicationSpec(
             implements Runs {}
 
     /**
-     * A host.
+     * A host, which runs the nodes of many Raft groups.
      *
      * @param defaults the server's settings for each group, which {@code setup} may change
      */
@@ -58,7 +58,7 @@ public record ApplicationSpec(
             implements Runs {}
 
     static ApplicationSpec of(GivenSettings given) {
-        // For a standalone node, GivenSettings has already applied these to the node's builder.
+        // For a standalone node, GivenSettings has already applied the following settings to the node's builder.
         GroupId name = given.get(Settings.GROUP);
         Optional<Duration> linger = given.find(Settings.LINGER);
         Optional<Integer> features = given.find(Settings.NEWEST_FEATURES);

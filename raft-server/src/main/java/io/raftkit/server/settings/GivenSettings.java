@@ -91,7 +91,7 @@ public final class GivenSettings {
         add(Settings.CLIENT_OPTIONS, change, (first, next) -> options -> next.apply(first.apply(options)));
     }
 
-    /** Sets a value that adds to the earlier one. */
+    /** Sets a value, combined by {@code sum} with the setting's earlier value if there is one. */
     public <T> void add(Setting<T> setting, T value, BinaryOperator<T> sum) {
         put(setting, peek(setting).map(earlier -> sum.apply(earlier, value)).orElse(value));
     }
@@ -139,7 +139,7 @@ public final class GivenSettings {
         return values.containsKey(setting);
     }
 
-    /** The value, or the default. */
+    /** Marks the setting as read, and returns its value or its default; empty if it has neither. */
     <T> Optional<T> find(Setting<T> setting) {
         read.add(setting);
         return peek(setting).or(() -> Optional.ofNullable(setting.initial()));
@@ -164,7 +164,7 @@ public final class GivenSettings {
         return Optional.ofNullable((T) values.get(setting));
     }
 
-    /** A warning for each given setting that was overridden or never read. */
+    /** A warning for each given setting that was overridden, or that differs from its default but was never read. */
     List<Explanation> withoutEffect() {
         List<Explanation> lines = new ArrayList<>();
         replaced.forEach(setting -> lines.add(Explanation.of("{} is replaced by a later setting", setting.named())));

@@ -13,11 +13,11 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The addresses of a server, and how it reaches the others.
+ * The addresses of a server, and how it reaches the other nodes.
  *
- * @param own the application's transport; null for TCP, or in memory
- * @param tcp null for any other transport
- * @param listen null to listen at the member's address
+ * @param own the application's transport; null if the server uses TCP or runs in memory
+ * @param tcp the options of the TCP transport; null for any other transport
+ * @param listen the address to bind for other nodes; null to bind the member's address
  */
 public record NetworkSpec(
         ServerPlan plan,

@@ -29,10 +29,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The certificates and tokens of a server, and the settings that relax its access rules.
  *
- * @param clientPort with the tokens that are given in code
+ * @param clientPort the options of the client port, with the tokens that are given in code
  * @param admission the application's rules for joining; null for those that follow from the tokens
  * @param switches the flags about access that are on
- * @param hasSpares whether the leader may demote an initial member, and then remove it
+ * @param hasSpares whether {@code keepVoters} is set, so that the leader may demote an initial member to a reserve
+ *     learner, and then remove it
  */
 public record SecuritySpec(
         PeerSecurity peers,

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /**
  * The checked settings of a server. A running server reads nothing else, so its builder cannot change it.
  *
- * @param warnings name the settings that have no effect
+ * @param warnings one line for each setting that has no effect
  */
 public record ServerSpec(
         NetworkSpec network,
@@ -33,7 +33,7 @@ public record ServerSpec(
     /**
      * Checks the settings. It reads the files that they name, and changes none.
      *
-     * @throws BadInputException if one is missing, wrong or not safe
+     * @throws BadInputException if a setting is missing, wrong or not safe
      */
     public static ServerSpec of(GivenSettings given, Spelling spelling) {
         ServerPlan plan = Plans.of(given);

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param type the form of its text, see {@link SettingValues}; {@code Void} if only code can give it
  * @param parser throws {@link IllegalArgumentException} for a wrong text
- * @param initial its default; null if it has none
+ * @param initial the setting's default; null if it has none
  */
 public record Setting<T>(
         String name,
@@ -43,7 +43,7 @@ public record Setting<T>(
         });
     }
 
-    /** Its name in a message. */
+    /** The setting's name for messages: {@code name(..)} if only code can set it, else in the user's spelling. */
     public Explanation named() {
         return type == Void.class ? Explanation.of("{}(..)", name) : Explanation.naming(name);
     }

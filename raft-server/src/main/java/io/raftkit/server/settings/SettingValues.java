@@ -24,9 +24,9 @@ final class SettingValues {
     private SettingValues() {}
 
     /**
-     * The value of this type.
+     * Parses {@code text} as a value of this type.
      *
-     * @throws IllegalArgumentException with the expected form
+     * @throws IllegalArgumentException if the text is malformed; the message shows the expected form
      */
     static Object parse(Class<?> type, String text) {
         if (type == Duration.class) {

@@ -42,7 +42,7 @@ import java.util.stream.Stream;
 
 /** All settings of a server, and the line that {@code --help} prints for each. */
 public final class Settings {
-    /** Filled by the constants below, in their order. */
+    /** The help line of each setting. The initializers of the constants below fill this map, in their order. */
     private static final Map<Setting<?>, String> MEANINGS = new LinkedHashMap<>();
 
     public static final Setting<NodeId> ID = named(text("id").as(NodeId::of), "the id of this node; required");

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Where a server keeps its data.
  *
- * @param directory null if all stores are in memory, or the application's
+ * @param directory null if the server runs in memory, or has a custom log and snapshot store and no directory
  * @param ownLog the application's log, or null
  * @param ownSnapshots the application's snapshot store, or null
  */
@@ -61,7 +61,7 @@ public record StoreSpec(
         }
     }
 
-    /** The default stores of a directory. */
+    /** The default log and snapshot store in the data directory {@code path}. */
     public static StoreSpec in(Path path) {
         return new StoreSpec(
                 new Directory(path, false, "", ""), null, MapDbOptions.defaults(), null, SnapshotFiles.DEFAULTS);

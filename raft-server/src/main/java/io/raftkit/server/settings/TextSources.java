@@ -22,7 +22,7 @@ public final class TextSources {
     /** {@link Properties#load} leaves a byte order mark in the first key: one character, or three if read as bytes. */
     private static final String BYTE_ORDER_MARK = "^(\uFEFF|\u00EF\u00BB\u00BF)";
 
-    /** The command line {@code raftkit} reads these, often in the shell that also starts a server. */
+    /** Variables of the {@code raftkit} tool, often set in the shell that also starts a server, which ignores them. */
     private static final List<String> OF_COMMAND_LINE = List.of("RAFTKIT_SERVER", "RAFTKIT_WITHOUT");
 
     private static final Map<String, Setting<?>> ALL = all();
@@ -99,7 +99,7 @@ public final class TextSources {
         });
     }
 
-    /** An empty variable counts as not set, as in a shell. */
+    /** Reads the {@code RAFTKIT_} variables as settings. An empty variable counts as not set, as in a shell. */
     public static void readEnvironment(GivenSettings given, Map<String, String> variables) {
         List<String> unknown = new ArrayList<>();
         new TreeMap<>(variables).forEach((name, value) -> {

@@ -39,12 +39,12 @@ public final class Addresses {
         return address.host().isEmpty() ? new HostPort(LOOPBACK, port) : address;
     }
 
-    /** Looks the host up; the result is unresolved if the name is unknown. */
+    /** Looks the host name up; the result is unresolved if the name is unknown. */
     public static InetSocketAddress resolve(HostPort address) {
         return new InetSocketAddress(address.host(), address.port());
     }
 
-    /** Whether only this host can reach the address; false if the name is unknown. */
+    /** Whether the address resolves to loopback; false if the name is unknown. */
     public static boolean isLoopback(HostPort address) {
         InetAddress host = resolve(address).getAddress();
         return host != null && host.isLoopbackAddress();

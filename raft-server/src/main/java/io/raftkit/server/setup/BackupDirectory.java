@@ -109,7 +109,7 @@ public record BackupDirectory(Path path) {
                 .keySet();
     }
 
-    /** The lines of a manifest by their first word. */
+    /** The group lines of a manifest by group name. Fails if the manifest is unfinished or malformed. */
     private static Map<String, String> listed(List<String> lines, Function<String, IOException> refusal)
             throws IOException {
         if (lines.equals(List.of(HEADER))) {

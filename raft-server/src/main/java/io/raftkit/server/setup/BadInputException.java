@@ -26,7 +26,7 @@ public final class BadInputException extends RuntimeException {
         return new BadInputException(Explanation.of(template, values), null);
     }
 
-    /** The same with a cause. */
+    /** Like {@link #of}, with a cause. */
     public static BadInputException causedBy(Throwable cause, String template, Object... values) {
         return new BadInputException(Explanation.of(template, values), cause);
     }

@@ -42,7 +42,7 @@ public record ClusterFile(Path path, List<ClusterNode> nodes) {
     /**
      * Reads the file.
      *
-     * @throws BadInputException with the file, the field and the expected form
+     * @throws BadInputException if the file is unreadable or invalid; the message names the file and the problem
      */
     public static ClusterFile read(Path path) {
         List<ClusterNode> nodes = new ArrayList<>();
@@ -114,10 +114,11 @@ public record ClusterFile(Path path, List<ClusterNode> nodes) {
     }
 
     /**
-     * A port that a node listens on. Hosts are compared by their resolved addresses, because one may have several
+     * A port that a node listens on. Hosts are compared by their resolved addresses, because a host may have several
      * names.
      *
-     * @param machine the host of the node. Each machine has its own loopback and wildcard addresses
+     * @param machine the resolved host of the node's Raft address; empty for loopback. Each machine has its own
+     *     loopback and wildcard addresses
      */
     private record Use(String name, HostPort address, String host, String machine) {
         static List<Use> allOf(ClusterNode node) {
@@ -151,7 +152,7 @@ public record ClusterFile(Path path, List<ClusterNode> nodes) {
         }
     }
 
-    /** The object of one node. */
+    /** The JSON object of one node in the cluster file. */
     private record Entry(Path path, String key, Map<?, ?> fields) {
         static Entry of(Path path, String key, @Nullable Object value) {
             if (value instanceof Map<?, ?> fields) {
@@ -188,7 +189,7 @@ public record ClusterFile(Path path, List<ClusterNode> nodes) {
             }
         }
 
-        /** A node whose id is a number has port 8000 + id on loopback by default. */
+        /** The listed HTTP address. Without one: loopback port 8000 + id if the id is a number, otherwise null. */
         private @Nullable HostPort http() {
             HostPort address = address("http");
             if (address != null || !ClusterNode.isNumber(key)) {

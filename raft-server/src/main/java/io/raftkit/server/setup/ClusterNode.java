@@ -25,7 +25,7 @@ public record ClusterNode(
         return NUMBER.matcher(id).matches();
     }
 
-    /** The id in JSON. */
+    /** The id as a JSON value: an integer if it is a {@linkplain #isNumber number}, otherwise a string. */
     public static Object json(NodeId id) {
         return isNumber(id.value()) ? Integer.valueOf(id.value()) : id.value();
     }
@@ -39,7 +39,10 @@ public record ClusterNode(
         return Addresses.parse(endpoint.address());
     }
 
-    /** The HTTP address for other servers; empty if they are on other hosts and this node serves only its own host. */
+    /**
+     * The HTTP address for other servers; empty if HTTP is off, has port 0, or is on loopback although the Raft address
+     * is not.
+     */
     public Optional<HostPort> httpForOthers() {
         return forOthers(http);
     }

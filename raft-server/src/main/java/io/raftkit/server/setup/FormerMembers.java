@@ -20,7 +20,7 @@ public final class FormerMembers {
     private final Set<NodeId> removed = new TreeSet<>();
     private Set<NodeId> members = Set.of();
 
-    /** Reads the file, if it exists; null for a server without a directory. */
+    /** Reads {@code file}, if it exists. If {@code file} is null, the ids are kept only in memory. */
     public FormerMembers(@Nullable Path file) {
         this.file = file;
         try {
@@ -38,7 +38,7 @@ public final class FormerMembers {
         return removed.contains(id);
     }
 
-    /** Records a new configuration of the cluster. */
+    /** Records the members of the previous configuration that this one lacks, and forgets those that are back. */
     public synchronized void configured(Configuration configuration) {
         Set<NodeId> present =
                 configuration.endpoints().stream().map(Endpoint::id).collect(Collectors.toUnmodifiableSet());

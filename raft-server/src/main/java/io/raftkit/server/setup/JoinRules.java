@@ -17,8 +17,8 @@ import javax.crypto.spec.SecretKeySpec;
  * The rules for nodes that ask to join without having been added by an administrator.
  *
  * @param tokens digests of the tokens that let a node join; this node proves that it has the first
- * @param isTokenNeeded whether a node needs one of them
- * @param isAnnouncementNeeded whether a node must be added before it may join
+ * @param isTokenNeeded whether a joining node needs one of these tokens
+ * @param isAnnouncementNeeded whether an administrator must add a node before it may join
  * @param mayReturn whether a node that was removed may join like a new one
  */
 public record JoinRules(List<byte[]> tokens, boolean isTokenNeeded, boolean isAnnouncementNeeded, boolean mayReturn) {
@@ -67,7 +67,10 @@ public record JoinRules(List<byte[]> tokens, boolean isTokenNeeded, boolean isAn
         return MessageDigest.isEqual(presented.toByteArray(), sign(token, applicant));
     }
 
-    /** The signature covers the applicant's id, address and incarnation, and does not reveal the token. */
+    /**
+     * The signature covers the applicant's id, address and incarnation (storage identity), and does not reveal the
+     * token.
+     */
     private static byte[] sign(byte[] token, Member applicant) {
         String text = "join " + applicant.endpoint() + " " + applicant.incarnation();
         try {

@@ -27,7 +27,7 @@ public final class Json {
     private Json() {}
 
     /**
-     * Reads an object; empty if the text has another value, or none.
+     * Parses a JSON object; empty if the text is blank, or a JSON value other than an object.
      *
      * @throws IOException if it is malformed
      */

@@ -79,9 +79,10 @@ public record OwnerFile(String server, String machine, String application) {
 
     /**
      * Checks that the data belongs to this application. If a name is recorded, only the name is compared. Otherwise the
-     * classes' packages are compared, so that a class may be renamed, or replaced by one with its state on disk.
+     * classes' packages are compared, so that a class may be renamed, or replaced by a state machine that keeps its
+     * state on disk.
      *
-     * @param former the name or class whose data it takes over; may be empty
+     * @param former the application name or class whose data this application takes over; may be empty
      */
     void requireSameApplication(Path directory, String type, String name, String former) {
         boolean isNamed = !application.isEmpty();

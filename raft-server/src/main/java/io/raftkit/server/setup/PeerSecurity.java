@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
  * The protection of connections between nodes, and to the client port.
  *
  * @param tls the certificates, null for none
- * @param plainText whether connections without TLS may leave the host
+ * @param plainText whether connections without TLS may leave this machine
  */
 public record PeerSecurity(@Nullable TlsOptions tls, boolean plainText) {
     /**
-     * Checks that this node may listen at its address, and talk to the others.
+     * Checks that this node may listen at its address, and talk to the other nodes of the plan.
      *
-     * @throws BadInputException if connections without TLS would leave the host
+     * @throws BadInputException if connections without TLS would leave this machine, and {@code plainText} is false
      */
     public void requireAllowed(ServerPlan plan) {
         NodeId self = plan.self().id();

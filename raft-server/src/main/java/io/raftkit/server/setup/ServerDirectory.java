@@ -79,16 +79,16 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
         return openForHost(path, id, name -> allowsForeignFiles);
     }
 
-    /** Asks {@code isAllowed} for each unknown file in a new directory. */
+    /** Opens a host's directory. A new directory may contain only the unknown files that {@code isAllowed} accepts. */
     public static ServerDirectory openForHost(Path path, NodeId id, Predicate<String> isAllowed) {
         return open(path, HOST + id, isAllowed);
     }
 
     /**
-     * Records the application, unless the data is that of another.
+     * Records the application in the {@link OwnerFile}. Fails if the data belongs to another application.
      *
      * @param machine the class of its state machine; like the other arguments, it may be empty
-     * @param former the name or class whose data it takes over
+     * @param former the application name or class whose data this application takes over
      * @throws BadInputException if another application has used the directory
      */
     public void claimFor(String machine, String application, String former) {
@@ -120,9 +120,9 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
     }
 
     /**
-     * Like {@link #openForImport(Path)}, for a server that may have stores of its own.
+     * Like {@link #openForImport(Path)}, for a server that may have a custom log or snapshot store.
      *
-     * @param replaced the subdirectories whose default stores it does not use; they stay as they are
+     * @param replaced the subdirectories whose default stores the server does not use; they stay as they are
      */
     public static ServerDirectory openForImport(Path path, boolean allowsForeignFiles, Set<String> replaced) {
         List<String> used =
@@ -233,7 +233,7 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
         return path;
     }
 
-    /** Backups that a host is about to restore. */
+    /** The subdirectory for uploaded backups that a host is about to restore. */
     public Path uploads() {
         return path.resolve("uploads");
     }
@@ -247,7 +247,7 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
         return new LogBinding(path);
     }
 
-    /** The ids of nodes that were removed from the cluster. */
+    /** The file with the ids of nodes that were removed from the cluster. */
     public Path removed() {
         return path.resolve("removed");
     }
@@ -256,7 +256,7 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
         return path.resolve("snapshots");
     }
 
-    /** The state, if the application keeps it on disk. */
+    /** The subdirectory for the state machine's state, if the application keeps it on disk. */
     public Path state() {
         return path.resolve("state");
     }
@@ -333,7 +333,7 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
         return PREFIX + LogInspection.of(path.resolve("log")).owner().node();
     }
 
-    /** The id that a {@code RaftHost} has recorded in its directory; null if it is not one of a host. */
+    /** The id that a {@code RaftHost} has recorded in its directory; null if the directory is not a host's. */
     private static @Nullable String hostIn(Path path) throws IOException {
         Path file = path.resolve("groups").resolve("host");
         Matcher owner = OF_HOST.matcher(Files.isRegularFile(file) ? Files.readString(file) : "");
@@ -374,7 +374,7 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
         return foreign;
     }
 
-    /** The entries of a store's directory, without file system entries such as {@code lost+found}. */
+    /** The entries of a store's directory, without those that {@link #isForeign} ignores, such as hidden files. */
     private static List<Path> contentOf(Path store) throws IOException {
         return Files.isDirectory(store)
                 ? names(store).stream()
@@ -426,7 +426,7 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
 
     private void claim(String owner) throws IOException {
         if (!Files.exists(path.resolve(OWNER))) {
-            // The hidden record of an earlier log survives if the directory was emptied with "rm -r *".
+            // The hidden LogBinding file of an earlier log survives if the directory was emptied with "rm -r *".
             DurableFiles.delete(binding().file());
             OwnerFile.of(owner).writeTo(path);
         }
@@ -453,9 +453,10 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
     }
 
     /**
-     * For commands that read only the default stores.
+     * Refuses a directory with a custom log, for commands that can read only the default stores.
      *
-     * @throws BadInputException if a server or a group has used the directory with another log
+     * @throws BadInputException if a server or a group has used the directory with a custom log, or if a server's log
+     *     is missing and its kind was not recorded
      */
     public static void refuseCustomStores(Path path) throws IOException {
         LogBinding binding = new LogBinding(path);
@@ -476,7 +477,8 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
 
     /** Returns the report. Throws if the log is an outdated or unfinished copy that a store migration left behind. */
     public static LogReport requireInUse(LogReport log) {
-        // The migration marker is stored in the vote. In a corrupt log, the last readable vote may be outdated.
+        // The migration marker is stored as the vote of the log's hard state. In a corrupt log, the last readable vote
+        // may be outdated.
         if (log.isSound()) {
             LogMark.requireInUse(log.shape().hardState(), log.owner().node());
         }

@@ -59,7 +59,7 @@ public record ServerPlan(
     /**
      * Checks members that are reached by TCP.
      *
-     * @throws BadInputException if an address is malformed, or two members have the same
+     * @throws BadInputException if an address is malformed, or two members have the same address
      */
     public static void requireDistinctAddresses(List<Endpoint> members) {
         Map<HostPort, Endpoint> seen = new HashMap<>();
@@ -111,7 +111,7 @@ public record ServerPlan(
         }
     }
 
-    /** A copy with other addresses for clients. */
+    /** A copy in which {@code changed} replaces {@code self}, to change the HTTP and client addresses. */
     public ServerPlan with(ClusterNode changed) {
         return new ServerPlan(changed, others, joins, file);
     }

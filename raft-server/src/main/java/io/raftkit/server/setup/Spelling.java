@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 /** Writes the name of a setting, such as {@code tlsCert}, as the user has to type it. */
 @FunctionalInterface
 public interface Spelling {
-    /** The usual flags of these settings are shorter than their names. */
+    /** Maps a setting's name to its shorter flag name: {@code directory} is {@code --data}. */
     Map<String, String> SHORT_NAMES = Map.of("directory", "data", "clusterFile", "config", "address", "addr");
 
     Spelling CODE = name -> "'" + name + "'";

@@ -45,7 +45,7 @@ public final class TokenFile implements RiskSource {
     /**
      * Reads the file.
      *
-     * @param setting the name of the setting that names it
+     * @param setting the name of the setting that gives the file's path
      * @param hasComments false if a token may begin with {@code #}
      * @throws BadInputException if it cannot be read, is empty, or has a malformed line
      */
@@ -71,8 +71,8 @@ public final class TokenFile implements RiskSource {
 
     /**
      * Reloads the file. Invalid lines are skipped, so that a typo in one line does not keep a revoked token valid. A
-     * file without any valid token may be half written, so it takes effect only once it has stopped changing. A missing
-     * or empty file never takes effect.
+     * file without any valid token may be half written, so it takes effect only once it has stopped changing, or if it
+     * still contains a current token, such as one that is commented out. A missing or empty file never takes effect.
      */
     public synchronized void reload(Spelling spelling) {
         isReadableByAll = PrivateFiles.isReadableByAll(file);

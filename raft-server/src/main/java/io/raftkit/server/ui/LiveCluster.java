@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /** Nodes in this process that a {@link LiveServer} shows and controls. */
 public interface LiveCluster {
-    /** A running node. */
+    /** A running node; {@code isCut} says whether it is disconnected from all other nodes. */
     record Running(RaftNode node, MeterRegistry metrics, boolean isCut) {}
 
     /** The actions that the page can apply to a node. */

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** The nodes that a {@link LivePage} shows. */
 interface LiveNodes {
-    /** Their ids, in order. */
+    /** The ids of the nodes, in the order in which the page shows them. */
     List<String> ids();
 
     /** The members, as the page's own server knows them. */
@@ -21,7 +21,7 @@ interface LiveNodes {
         return Optional.empty();
     }
 
-    /** A problem of the page's own server that no card shows; empty if there is none. */
+    /** A problem of the page's own server that no node's panel on the page shows; empty if there is none. */
     default String notice() {
         return "";
     }

@@ -17,8 +17,9 @@ import java.util.concurrent.CompletableFuture;
  * <ul>
  *   <li>{@code GET /ui} is the page;
  *   <li>{@code GET /ui/nodes} lists the nodes, and {@code /ui/nodes/{id}} describes one: the page asks twice a second;
- *   <li>{@code GET /ui/verdict} judges them, like {@code raftkit status};
- *   <li>{@code POST /ui/nodes/{id}/{action}} controls one, in the demo only.
+ *   <li>{@code GET /ui/verdict} says whether the cluster serves and how many failures it tolerates, like {@code raftkit
+ *       status};
+ *   <li>{@code POST /ui/nodes/{id}/{action}} crashes, restarts, disconnects or reconnects a node, in the demo only.
  * </ul>
  */
 public final class LivePage implements RequestHandler {

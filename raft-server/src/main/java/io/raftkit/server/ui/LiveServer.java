@@ -32,7 +32,7 @@ import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the live page of a cluster in this process, on loopback. */
+/** Serves the {@link LivePage} of a cluster in this process, on loopback. */
 public final class LiveServer implements AutoCloseable {
     private final LiveCluster cluster;
     private final HttpApi http;

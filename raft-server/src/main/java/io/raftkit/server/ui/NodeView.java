@@ -23,7 +23,7 @@ public final class NodeView {
     /**
      * Describes a node.
      *
-     * @param registry has its metrics
+     * @param registry contains the node's metrics
      */
     public static Map<String, @Nullable Object> of(RaftNode node, MeterRegistry registry) {
         NodeStatus status = node.status();

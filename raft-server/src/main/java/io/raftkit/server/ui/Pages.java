@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The files of the live page. Each page is one file that loads nothing from elsewhere, and contains no data. */
+/** The web pages at {@code /ui}. Each page is one file that loads nothing from elsewhere, and contains no data. */
 public final class Pages {
     private static final String SHARED = "/META-INF/raftkit/page/";
 
@@ -23,13 +23,13 @@ public final class Pages {
             "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; connect-src 'self';"
                     + " frame-ancestors 'none'; base-uri 'none'; form-action 'none'");
 
-    /** The members of one cluster or group. */
+    /** The web page that shows the members of one cluster or group. */
     public static final HttpResponse CLUSTER = page(
             "live.html",
             joined(SHARED + "base.css", "live.css"),
             joined(SHARED + "model.js", SHARED + "canvas.js", "page.js", "live.js"));
 
-    /** The hosts and their groups. */
+    /** The web page that shows the hosts and their groups. */
     public static final HttpResponse HOSTS =
             page("hosts.html", joined(SHARED + "base.css", "live.css", "hosts.css"), joined("page.js", "hosts.js"));
 

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** The nodes on a server's live page: its own node, and the others as their servers report them. */
+/** The nodes on a server's {@link LivePage}: the local node, and the other members as their servers report them. */
 public record ServerNodes(RaftNode node, Supplier<ServerMetrics> metrics, OtherServers others) implements LiveNodes {
     @Override
     public List<String> ids() {

@@ -21,24 +21,24 @@ import org.jspecify.annotations.Nullable;
 
 /** The {@link Verdict} as JSON, so that the web pages need no health logic of their own. */
 public final class VerdictDocument {
-    /** Shorter than the page's own request timeout. */
+    /** How long to wait for each server's answer. Shorter than the web page's request timeout. */
     private static final int ANSWER_SECONDS = 3;
 
     private VerdictDocument() {}
 
-    /** The fields that both pages show. */
+    /** The verdict's text, and whether the majority is lost, for the cluster page and the hosts page. */
     public static Map<String, Object> fields(String subject, Verdict verdict) {
         return Map.of("text", subject + " " + verdict.text(), "isBad", verdict.kind() == Verdict.Kind.NO_MAJORITY);
     }
 
-    /** A new request with the caller's token. */
+    /** A new {@code GET} request with the {@code Authorization} header of {@code caller}. */
     public static HttpRequest get(String path, @Nullable String query, HttpRequest caller) {
         String token = caller.header("Authorization");
         return new HttpRequest(
                 "GET", path, query, token == null ? Map.of() : Map.of("Authorization", token), Bytes.EMPTY);
     }
 
-    /** Asks all servers at once, and does not wait for slow ones. */
+    /** Asks all servers at once, and records a 503 response for each that has not answered within 3 s. */
     public static <T> CompletableFuture<Map<T, HttpResponse>> askAll(
             List<T> ids, Function<T, CompletableFuture<HttpResponse>> ask) {
         HttpResponse late = HttpResponse.problem(HttpResponse.UNAVAILABLE, "no answer in time");
@@ -54,8 +54,8 @@ public final class VerdictDocument {
     }
 
     /**
-     * {@code GET /ui/verdict}: the verdict on the cluster, and the members that keep the newest version from becoming
-     * active.
+     * {@code GET /ui/verdict}: the {@link Verdict} on the cluster, and the members that keep the newest application
+     * version from becoming active.
      */
     static CompletableFuture<HttpResponse> of(LiveNodes nodes, HttpRequest request) {
         return askAll(nodes.ids(), id -> nodes.view(id, get("/ui/nodes/" + id, null, request)))
