@@ -148,9 +148,7 @@ public final class Coordination implements AutoCloseable {
         checkSessionTimeout(sessionTimeout);
         RaftServer running = server.stateMachine(machine).start();
         Coordination started = new Coordination(running.node(), sessionTimeout, running);
-        // Open the session early: if members run at feature level 1, the cluster's first session can only be opened
-        // while all members are up.
-        started.connect();
+        started.connect(); // early, because at feature level 1 the first session opens only while all members are up
         started.leaseWatch.start(); // replicates elapsed lease times, so that they survive restarts
         return started;
     }
@@ -177,10 +175,7 @@ public final class Coordination implements AutoCloseable {
         return holders.alive();
     }
 
-    /**
-     * Creates the coordination state machine, which each node needs. To run it beside the application's own state
-     * machines, see {@link StateMachines}.
-     */
+    /** Creates the coordination state machine for a node. To run it beside your own, see {@link StateMachines}. */
     public static StateMachine stateMachine() {
         return new CoordinationState(System::nanoTime);
     }
@@ -370,10 +365,7 @@ public final class Coordination implements AutoCloseable {
         return propose(command, result -> Optional.empty(), decoder);
     }
 
-    /**
-     * Proposes a command. If {@code next} returns a second command for its result, proposes that command too. The
-     * future completes with the decoded result of the last command.
-     */
+    /** Proposes a command, and then a second one if {@code next} returns one for the result of the first. */
     <T> CompletableFuture<T> propose(Bytes command, Function<Bytes, Optional<Bytes>> next, Function<Bytes, T> decoder) {
         PendingChange<T> answer = new PendingChange<>(this::isOwnThread, decoder);
         connections.submit(

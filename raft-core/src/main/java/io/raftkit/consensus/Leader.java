@@ -27,10 +27,7 @@ final class Leader extends Role {
     private final UncommittedBytes uncommitted = new UncommittedBytes();
     private long heartbeatAt;
 
-    /**
-     * The index of the configuration by which this leader raised the cluster's {@link Levels} right after its election;
-     * 0 if it did not. A read is answered only after that entry is applied.
-     */
+    /** The entry by which this leader raised the {@link Levels} at its election; 0 if none. Reads wait for it. */
     private long levelsIndex;
 
     private Leader(Server server) {
@@ -129,8 +126,7 @@ final class Leader extends Role {
     @Override
     long deadline() {
         if (marks.isQuiet()) {
-            // No timer for CheckQuorum is needed: the host reports when a follower's host stops sending heartbeats.
-            return heartbeatAt;
+            return heartbeatAt; // CheckQuorum needs no timer: the host reports when a follower's host is silent
         }
         long next = Math.min(Math.min(heartbeatAt, transfer.deadline()), Math.min(notices.deadline(), quorumLostAt()));
         return server.hasCommittedInItsTerm() ? Math.min(next, reads.deadline()) : next;
@@ -169,9 +165,7 @@ final class Leader extends Role {
 
     private void heartbeat() {
         if (marks.isQuiet() && marks.isAwaiting()) {
-            // A follower has not acknowledged the last QuietMessage.Mark: its replica has stopped, or a message was
-            // lost.
-            marks.wake();
+            marks.wake(); // a follower has not acknowledged the last mark: it has stopped, or a message was lost
         }
         if (marks.mayMark() && transfer.isIdle() && membership.isIdle()) {
             mark();
@@ -262,10 +256,7 @@ final class Leader extends Role {
         return this;
     }
 
-    /**
-     * Whether the next command would be the only uncommitted one. Such a command is accepted even if it exceeds
-     * {@code maxUncommittedBytes}.
-     */
+    /** Whether no command is uncommitted. The next is then accepted even above {@code maxUncommittedBytes}. */
     private boolean isFirstOfAll(List<LogEntry> entries) {
         return entries.isEmpty() && uncommitted.total() == 0;
     }
@@ -328,8 +319,7 @@ final class Leader extends Role {
             if (followers.hasLostEntries(follower, response)) {
                 membership.lostEntries(from, follower.matchIndex());
             }
-            // Accept a new address only from a follower whose log has the current configuration. An older response
-            // compared the address with an outdated configuration.
+            // A new address counts only from a follower that has compared it with the current configuration.
             boolean isCurrent = response.success() && response.match().index() >= server.configurationIndex();
             if (isCurrent && !response.address().isEmpty()) {
                 membership.moved(from, response.address());
@@ -353,9 +343,8 @@ final class Leader extends Role {
     }
 
     /**
-     * Acts on a follower's response: advances the commit index, confirms reads, sends more entries, and continues a
-     * membership change or a leadership transfer. A leader that has removed itself is not among its followers, so its
-     * own disk does not count.
+     * Acts on a follower's response: advances the commit index, confirms reads, sends entries, and continues a change
+     * of members or leader. A leader that has removed itself is not among its followers, so its disk does not count.
      */
     private Role answered(NodeId from) {
         advanceCommitIndex();
@@ -442,10 +431,7 @@ final class Leader extends Role {
         }
     }
 
-    /**
-     * Sends the commit index to the followers from which these reads came. A follower can answer a read only when it
-     * knows that the read's index is committed.
-     */
+    /** Sends the commit index to the followers that forwarded these reads, which need it to answer them. */
     private void announceCommitTo(List<RequestId> readers) {
         for (RequestId read : readers) {
             followers.announceCommit(read.origin());
@@ -462,10 +448,7 @@ final class Leader extends Role {
         return this;
     }
 
-    /**
-     * Handles a join request, unless it is an old one of this leader itself: its refusal would come back here as
-     * another request.
-     */
+    /** Ignores an old join request of this leader itself, whose refusal would come back as another request. */
     @Override
     public Role onJoin(Message.Join message) {
         if (!message.applicant().id().equals(server.self)) {

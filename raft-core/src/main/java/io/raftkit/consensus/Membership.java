@@ -109,10 +109,7 @@ final class Membership {
         return new Configuration(current.clusterId(), members, List.of(), target.leaseMillis(), current.levels());
     }
 
-    /**
-     * Takes the next step of a requested change or of the {@link MemberPolicy}, once the current configuration and an
-     * entry of this term are committed.
-     */
+    /** Takes the next step of a change, once the current configuration and an entry of this term are committed. */
     void advance() {
         if (!isReady()) {
             return;
@@ -222,10 +219,7 @@ final class Membership {
         return Quorum.of(target).holds(followers::isAlive);
     }
 
-    /**
-     * Fails the request, and removes the servers that the change has added. A former voter that has lost its data stays
-     * an observer.
-     */
+    /** Fails the request, and removes the servers that it added. A voter that lost its data stays an observer. */
     private void giveUp(Pending change, Configuration current, String why) {
         refuse(change.request(), Effect.Failure.UNREACHABLE, why);
         pending = null;
@@ -287,10 +281,7 @@ final class Membership {
         }
     }
 
-    /**
-     * Records the new address of a member, unless a change of members is under way. Skipping it is safe: the member
-     * reports the address in its responses until it is recorded.
-     */
+    /** Records a member's new address, unless a change is in progress. The member reports it until it is recorded. */
     void moved(NodeId id, String address) {
         Configuration current = server.configuration();
         if (isFree() && !address.isEmpty()) {

@@ -58,7 +58,7 @@ public final class Stores {
         try {
             new StoreMove(this, target, group, node).run();
         } catch (IOException e) {
-            throw new StorageException(node + ": the snapshots cannot be moved, so the node keeps its stores: " + e, e);
+            throw new StorageException(node + ": the snapshots cannot be moved. Fix the cause, and repeat: " + e, e);
         }
     }
 }

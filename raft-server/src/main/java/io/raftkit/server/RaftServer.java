@@ -115,7 +115,7 @@ public final class RaftServer implements AutoCloseable {
      */
     public synchronized RaftServer start() {
         if (isStarted || isClosing) {
-            throw new IllegalStateException("a server can be started once only");
+            throw new IllegalStateException("a server can be started once only, and not after close()");
         }
         isStarted = true;
         try {

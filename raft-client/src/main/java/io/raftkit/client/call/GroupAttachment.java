@@ -50,9 +50,7 @@ public final class GroupAttachment {
     /** The request number that identifies this attachment in ATTACH and DETACH frames; 0 until it is requested. */
     private long attachment;
 
-    /**
-     * Whether the attachment opens only when the server's LEADER frame arrives. {@link ClusterChoice} needs the leader.
-     */
+    /** Whether the attachment opens only with the server's LEADER frame, which {@link ClusterChoice} needs. */
     private boolean awaitsLeader;
 
     private boolean isOpen;
@@ -61,10 +59,7 @@ public final class GroupAttachment {
     /** The id of the leader as the server has last reported it; empty if it knows none, null before a report. */
     private @Nullable String leader;
 
-    /**
-     * The number of {@link Router} checks for which a reply has been due without any byte arriving; -1 if no reply is
-     * due.
-     */
+    /** For how many {@link Router} checks a reply has been due without any byte arriving; -1 if none is due. */
     private int silentChecks = -1;
 
     /** The value of {@link HostConnection#arrivals} when {@link #silentChecks} was set to 0. */
@@ -208,10 +203,7 @@ public final class GroupAttachment {
         }
     }
 
-    /**
-     * Requests addressed to this server ignore {@link #WINDOW_BYTES}, because status probes must find out why the other
-     * requests are unanswered.
-     */
+    /** Requests for this very server ignore {@link #WINDOW_BYTES}, so that status probes work when it is full. */
     private boolean mayWrite(CallQueue queue) {
         return !queue.isEmpty()
                 && !servers.choice().isWaiting()
@@ -279,10 +271,7 @@ public final class GroupAttachment {
                 call -> call.late(name() + " has not answered within " + time));
     }
 
-    /**
-     * Whether a sent call that another server could take has waited for this many {@link Router} checks. Considers only
-     * event requests if {@code isWatch}, and otherwise only other calls.
-     */
+    /** Whether a call that another server could take has waited this long; an event request if {@code isWatch}. */
     boolean hasWaiting(int checks, boolean isWatch) {
         return sent.has(call -> call.isMovable() && call.isWatch() == isWatch && call.checksWaited >= checks);
     }
@@ -312,10 +301,7 @@ public final class GroupAttachment {
         sent.executes(text);
     }
 
-    /**
-     * Fails the sent calls that can be retried on another server. If {@code isLive}, spares the queries that this
-     * server is executing.
-     */
+    /** Fails the calls that another server can take. If {@code isLive}, spares the queries that are executing. */
     void abandon(String reason, boolean isLive) {
         end(call -> call.isMovable() && !(isLive && call.isExecuting), call -> {
             call.wasAbandoned = true;

@@ -66,10 +66,7 @@ public final class Applier {
     private final BatchTime time = new BatchTime();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
 
-    /**
-     * When the next batch was scheduled, or 0 if the node has no observer. Written by the thread that has just set
-     * {@link #isScheduled}.
-     */
+    /** When the next batch was scheduled; 0 without an observer. Written by the thread that sets isScheduled. */
     private long scheduledAt;
 
     private volatile long commitIndex;
@@ -374,10 +371,7 @@ public final class Applier {
         return new SnapshotMetadata(new LogId(lastTerm, lastApplied), configurationIndex, configuration, lastTimestamp);
     }
 
-    /**
-     * Frees disk space: commits a state on disk or else takes a snapshot, and removes the log entries that the result
-     * covers.
-     */
+    /** Frees disk space: commits a state on disk or else takes a snapshot, and compacts the log up to it. */
     public void compactLog(String reason) {
         loops.apply().execute(lifecycle.guard(() -> {
             if (state.configuration() == null || !condition.now().canRead()) {

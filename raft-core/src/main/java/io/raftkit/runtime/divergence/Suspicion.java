@@ -270,7 +270,7 @@ final class Suspicion {
     private void clear(String reason) {
         try {
             condition.agrees();
-            LOG.info("{} does not differ from the other members: {}", settings, reason);
+            LOG.info("{} is no longer suspected of divergence: {}", settings, reason);
         } catch (IOException e) {
             vote = null; // discard the vote, so that the next step polls the voters again
             LOG.info("{} cannot delete its divergence marker, so it stays marked for now: {}", settings, e.toString());

@@ -86,10 +86,7 @@ public final class SnapshotTaker {
     /** After a snapshot has failed, none is taken to free disk space before this time. */
     private long nextCompaction = Long.MIN_VALUE;
 
-    /**
-     * The index up to which the log may be compacted by a due snapshot that waits for the host's {@link Permit}; -1 if
-     * none waits.
-     */
+    /** The log index up to which a due snapshot may compact, once it has its {@link Permit}; -1 if none waits. */
     private long deferredKeepAfter = -1;
 
     private boolean isWriting;

@@ -55,7 +55,7 @@ public record Declaration(int version, List<MachineSchemas> parts) {
         int length = source.readInt();
         byte[] shape = source.readNBytes(Math.max(0, length));
         if (shape.length != length) {
-            throw new IOException("a recorded schema is incomplete");
+            throw new IOException("the stored schema of a state machine is truncated or corrupt");
         }
         return Bytes.wrap(shape);
     }
