@@ -253,6 +253,19 @@ class PlacementTest {
     }
 
     @Test
+    void followerConfirmsARemovalIfTheAskerDoesNotKnowTheLeader() {
+        kill("n1");
+        run("n3", new Step.Move(A, cluster, N1, endpoint("n4")));
+        lead("n4");
+        tap("n4").loseTo(N1, message -> true);
+        start("n1", builder -> builder);
+
+        run("n1", discard("n1", "n2", "n3"));
+
+        assertThat(hosts.host("n1").stored()).isEmpty();
+    }
+
+    @Test
     void lostReplicaIsReplacedOnItsHost() {
         hosts.host("n1").remove(A);
 

@@ -90,12 +90,11 @@ final class OrphanReplicaCleaner {
     }
 
     /**
-     * Answers whether the sender's replica is a member. A follower answers only if the leader may ignore a
-     * {@link Question}. This is safe, because the leader confirms the follower's linearizable read.
+     * Answers whether the sender's replica is a member. Followers answer too, because the sender may not know the
+     * leader. This is safe, because the leader confirms the follower's linearizable read.
      */
     void received(NodeId from, Question question) {
         context.replica(question.group(), question.cluster())
-                .filter(replica -> replica.status().isLeader() || context.mayHaveOldLeader(replica.status()))
                 .ifPresent(replica -> context.readMembers(
                         replica, confirmed -> confirmed.ifPresent(status -> answer(from, question, status))));
     }

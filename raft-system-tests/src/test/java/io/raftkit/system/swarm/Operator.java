@@ -180,6 +180,11 @@ final class Operator {
             if (!swarm.hasFaults() && DivergenceRepair.isOutvoted(node)) {
                 call(); // a difference may be found long after its cause
             }
+            if (!swarm.hasFaults()
+                    && now.getOrDefault(Cause.NOT_A_MEMBER, 0) >= ROUNDS_TO_REPAIR
+                    && isStranded(replica, node)) {
+                replica.group.clean(replica.id()); // also if no feature has called the operator
+            }
             now.forEach((problem, age) -> {
                 if (acts
                         && age % ROUNDS_UNTIL_ACTION == 0
