@@ -103,9 +103,9 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
     }
 
     /**
-     * The highest application version that this node allows the cluster to activate. This is the node's own version
-     * once it has applied the committed entries, unless it {@linkplain RaftNodeBuilder#holdVersion holds} that version
-     * back. Until then, it is the cluster's active version.
+     * The highest application version that this node allows the cluster to activate. This is the node's own version if
+     * it has applied the committed entries and does not {@linkplain RaftNodeBuilder#holdVersion hold} that version
+     * back. Otherwise it is the lower of its own and the active version, or 0 before the node has started.
      */
     public int declaredVersion() {
         return monitor.declaredVersion();

@@ -96,7 +96,7 @@ final class DiskSpace {
     /** Tries again later, because an allocation has failed for another reason than space. */
     void postponed(Context context, Exception why) {
         LOG.warn(
-                "{}/{}: the log cannot preallocate space for later writes, and will try again in a second: {}",
+                "{}/{}: preallocating the log failed, but not for lack of space. It is retried in a second: {}",
                 context.group(),
                 context.self(),
                 explain(why));

@@ -128,7 +128,7 @@ final class KotlinObjects {
                     in.skipNBytes(8);
                     i++;
                 }
-                default -> throw new IOException("unknown constant " + tag);
+                default -> throw new IOException("a class file has the unknown constant pool tag " + tag);
             }
         }
         return pool;

@@ -136,7 +136,7 @@ final class ClusterEndpoint {
     public Map<String, Object> change(@Selector String action, String target) throws InterruptedException {
         if (isOnlyEnabled) {
             throw new UnsupportedOperationException("this endpoint is read-only: protect the actuator, and set "
-                    + ACCESS + "=unrestricted instead of enabled");
+                    + ACCESS + "=unrestricted instead of the older property 'enabled'");
         }
         try {
             return switch (action) {

@@ -99,10 +99,11 @@ public final class MapDbState implements AutoCloseable {
     /**
      * Opens the state in a directory, which is created if necessary.
      *
-     * @param cacheBytes the size of the data to keep on the heap, at least 256 KiB. Changes that are not yet on disk
-     *     need up to twice as much again; beyond that they wait in a file, and take 2 % of their size on the heap. A
-     *     quarter of the size keeps removed records for iterators, and up to an eighth the directories of hash
-     *     maps. For each GB of state, the checksums take 1 MB of heap, and a snapshot that is being written up to 2 MB
+     * @param cacheBytes the size of the page cache on the heap, at least 256 KiB. The state needs further heap: up to
+     *     twice {@code cacheBytes} for changes that are not yet on disk (further changes wait in a file, and take 2 %
+     *     of their size), up to a quarter of it for removed records that iterators may still read, and up to an eighth
+     *     for the directories of hash maps. For each GB of state, the checksums take 1 MB, and a snapshot that is being
+     *     written up to 2 MB
      * @throws StorageException if the directory is in use, or the state is damaged
      */
     public static MapDbState open(Path directory, long cacheBytes) {

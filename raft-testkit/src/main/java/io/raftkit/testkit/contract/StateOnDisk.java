@@ -196,7 +196,7 @@ final class StateOnDisk {
             List<CommandLog.Entry> batch = source.next(MAX_COMMANDS, 0).entries();
             batch.forEach(entry -> entry.applyTo(machine(), event -> {}));
             if (count == 0) {
-                applied(joined(applied(), batch)); // only these are applied again after the crash
+                applied(joined(applied(), batch)); // only the first batch is applied again after the crash
             }
             count += batch.size();
             if (machine().isCommitDue()) {

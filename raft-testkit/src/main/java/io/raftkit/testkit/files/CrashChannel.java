@@ -34,7 +34,7 @@ final class CrashChannel extends FileChannel {
         device.openFiles().add(node);
     }
 
-    /** Whether there was no crash since the channel was opened. */
+    /** Whether no crash or kill has been simulated since the channel was opened. */
     boolean isConnected() {
         synchronized (device) {
             return restarts == device.restarts();

@@ -271,8 +271,9 @@ public final class Ownership implements AutoCloseable {
         return cause instanceof StorageException refused
                 ? refused
                 : new StorageException(
-                        "the log in " + directory + " cannot be opened: " + RootCause.of(cause) + ". A segment takes "
-                                + Math.max(1, segmentBytes >> 20) + " MiB of free space",
+                        "the log in " + directory + " cannot be opened: " + RootCause.of(cause)
+                                + ". If the disk is full, free at least " + Math.max(1, segmentBytes >> 20)
+                                + " MiB, the size of a segment",
                         cause);
     }
 

@@ -25,14 +25,16 @@ import org.jspecify.annotations.Nullable;
  * The encoding of a {@link Section}. All numbers are big-endian:
  *
  * <pre>
- *   0  int    replica      its number, with the highest bit set: records and stamps begin with a positive int
+ *   0  int    replica      the replica's number, with the highest bit set to tell a section from a record or {@link
+ *                          Stamp}, which begin with a positive int
  *   4  byte   flags        bits 0 and 1: kind; bit 2: reset; bit 3: has a state
  *   5  byte   header       its length, unsigned
  *   6  int    records      their length
- *  10  long   term         of the entry before the first of these; 0 in a copy
+ *  10  long   term         of the entry before the section's first record; 0 if the kind is COPY
  *  18  long   index        of that entry
  *  26  bytes  hard state   see {@link HardStateFormat}
- *      bytes  state        term and index of the base, incarnation, length of the group's name (byte), name
+ *      bytes  state        only with bit 3, see {@link Section.State}: term and index of the entry before the log's
+ *                          first, incarnation, length of the group's name (byte), name
  *      bytes  records      see {@link LogEntry}; their checksums are stored XOR {@link #salt}
  * </pre>
  */
