@@ -37,7 +37,7 @@ final class TransportPeer implements AutoCloseable {
         this.deliveries = deliveries;
     }
 
-    /** Calls the transport's {@code openLoop}, {@code start} and {@code hint}, in the same order as a node. */
+    /** Calls the transport's {@code openLoop()}, {@code start()} and {@code hint()}, in the same order as a node. */
     TransportPeer start(List<Endpoint> hints) {
         loop = transport.openLoop(id() + "-raft").orElse(null);
         UUID uuid = UUID.nameUUIDFromBytes(Bytes.utf8(endpoint.toString()).toByteArray());
