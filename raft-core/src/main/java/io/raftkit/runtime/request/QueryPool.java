@@ -186,7 +186,7 @@ final class QueryPool {
                 : List.of(new Risk(
                         Risk.Kind.OTHER,
                         settings + ": " + late + " of its " + MAX_RUNNING
-                                + " query threads are still running a query after"
+                                + " threads for queries are still running a query after"
                                 + " requestTimeout. Take a thread dump; restart the node if they never end"));
     }
 }
