@@ -321,6 +321,12 @@ final class LivenessPhase {
         return member.incarnation().equals(Incarnation.UNKNOWN);
     }
 
+    private static boolean isOutvoted(SimulatedNode node) {
+        return node.raft()
+                .filter(raft -> raft.health().cause() == NodeHealth.Cause.REPLICAS_DIFFER)
+                .isPresent();
+    }
+
     /** Whether there is a leader, and no voter that is working and has kept its disk has a higher priority. */
     private boolean isPreferred() {
         int leads = members().member(leader().id()).map(Member::priority).orElse(-1);
@@ -332,16 +338,22 @@ final class LivenessPhase {
 
     /**
      * Checks that no working member moves to a later term while no fault occurs. Not even a removed node or a node that
-     * has lost its data may cause that.
+     * has lost its data may cause that. A leader that is outvoted meanwhile must transfer its leadership, so the check
+     * then begins again with its successor.
      */
     private void leadershipStaysStable() {
-        long term = leader().status().map(NodeStatus::term).orElse(0L);
+        SimulatedNode leader = leader();
+        boolean wasOutvoted = isOutvoted(leader);
+        long term = leader.status().map(NodeStatus::term).orElse(0L);
         NodeId[] campaigning = {null};
         for (int wait = 0; wait < WAITS_WITHOUT_CHANGE && campaigning[0] == null; wait++) {
             run(1, () -> false); // terms never decrease, so no election is missed
             statuses().stream().filter(each -> each.term() > term).forEach(each -> campaigning[0] = each.id());
         }
-        if (campaigning[0] != null) {
+        if (campaigning[0] != null && !wasOutvoted && isOutvoted(leader)) {
+            waitFor(WAITS_TO_ELECT, "a successor of the outvoted leader", this::hasLeader);
+            leadershipStaysStable();
+        } else if (campaigning[0] != null) {
             throw cluster.failure(
                     "Stable Leadership",
                     campaigning[0] + " moved to a later term although term " + term
