@@ -338,7 +338,7 @@ public final class RaftNodeBuilder {
      * @throws IllegalArgumentException if the node is not among the members, or a member is named twice
      */
     public RaftNode build() {
-        return new RaftNode(runtime(HostServices.LONE));
+        return new RaftNode(runtime(HostServices.STANDALONE));
     }
 
     /** Sets the initial members and the suffrage to join with, overriding {@link #members} and {@link #joinAs}. */

@@ -85,7 +85,7 @@ public final class Leadership {
     }
 
     /**
-     * Campaigns for the leadership, and keeps it until it is lost or the candidacy closed. Ask {@link
+     * Campaigns for the leadership, and again after each loss, until the candidacy is closed. Ask {@link
      * Candidacy#isLeader} before each step that only the leader may take.
      *
      * @return the candidacy; close it to stop campaigning

@@ -44,7 +44,7 @@ public final class Bytes implements Comparable<Bytes> {
         return wrap(text.getBytes(UTF_8));
     }
 
-    /** A copy of {@code array}, which may change afterwards. */
+    /** A copy of {@code array}. The caller may modify the array afterwards. */
     public static Bytes copyOf(byte[] array) {
         return wrap(array.clone());
     }

@@ -153,7 +153,7 @@ public final class NodeRuntime implements AutoCloseable {
         if (node != null || isClosing.get()) {
             throw new IllegalStateException(settings + " can be started once only");
         }
-        if (ports.hosting().equals(HostServices.LONE)) { // a host logs it once for all groups
+        if (ports.hosting().equals(HostServices.STANDALONE)) { // a host logs it once for all groups
             LOG.info("{} starts with RaftKit {}", settings, RaftKitVersion.current());
         }
         if (commandLimit.isContradictory()) {

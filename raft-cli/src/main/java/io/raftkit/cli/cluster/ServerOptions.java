@@ -164,8 +164,8 @@ public class ServerOptions {
         if (!(literal == null ? port.host().equals("localhost") : literal.isLoopbackAddress())) {
             throw new ParameterException(
                     Objects.requireNonNull(command).commandLine(),
-                    "--client " + address + " needs --tls-cert or --plain-text; without them, expected id=address"
-                            + " or a loopback address, on this machine");
+                    "--client " + address + " is not a loopback address: add --tls-cert and --tls-trust, or"
+                            + " --plain-text. If it is mistyped: expected id=address or host:port");
         }
     }
 

@@ -158,7 +158,7 @@ public final class MemberRisks {
                 Risk.Kind.SETUP,
                 "the cluster has " + configuration.voters().size() + " voters, but keepVoters is "
                         + settings.memberPolicy().keepVoters()
-                        + ": give all members the same number, then remove the surplus voters and add them again"));
+                        + ": set the same keepVoters on all members, then remove the surplus voters and re-add them"));
     }
 
     /** Describes the unresponsive non-voters, if only they block the activation of a new application version. */

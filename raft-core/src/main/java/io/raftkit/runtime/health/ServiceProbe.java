@@ -262,8 +262,9 @@ public final class ServiceProbe {
     }
 
     /**
-     * The round-trip time to the leader in turns (election timeouts), which is a lower bound for a read. A quiet
-     * follower needs this because it sends no probes, and even long-delayed host heartbeats keep it quiet.
+     * The round-trip time to the leader in turns (election timeouts); a read takes at least this long. This is how the
+     * follower of an idle group detects a slow link: it sends no probes, and stays idle as long as host heartbeats
+     * arrive, however late. Returns 0 if there is no leader, or if the leader's host has long been silent.
      */
     private long turnsToLeader(NodeStatus status) {
         NodeId leader = status.leader();

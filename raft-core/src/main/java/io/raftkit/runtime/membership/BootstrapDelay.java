@@ -39,7 +39,7 @@ public final class BootstrapDelay {
      */
     public static void await(NodeSettings settings, NodePorts ports, Peers peers) {
         Duration time = founding(settings, ports.transport()).listening();
-        if (!time.isZero() && ports.hosting().equals(HostServices.LONE)) {
+        if (!time.isZero() && ports.hosting().equals(HostServices.STANDALONE)) {
             ports.loops().await(peers.configured(), time.plus(MAX_MARGIN));
         }
     }

@@ -29,7 +29,7 @@ public final class ActiveVersions {
         return byOwnVersion.getOrDefault(own, own);
     }
 
-    /** Excludes standalone nodes, which share {@link HostServices#LONE} and must not affect each other. */
+    /** Excludes standalone nodes, which share {@link HostServices#STANDALONE} and must not affect each other. */
     private static boolean isHeldOnHost(NodeSettings node) {
         return node.holdsVersion() && node.limits().isShared();
     }

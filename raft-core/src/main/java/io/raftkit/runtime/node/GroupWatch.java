@@ -7,7 +7,7 @@ import io.raftkit.model.RaftConfig;
 
 /** Connects one node to its host's monitoring of other hosts. The defaults suit a standalone node. From any thread. */
 public interface GroupWatch {
-    GroupWatch LONE = new GroupWatch() {};
+    GroupWatch STANDALONE = new GroupWatch() {};
 
     /** Receives changes in the status of other hosts, which need not be members of the group. Must not block. */
     interface Listener {

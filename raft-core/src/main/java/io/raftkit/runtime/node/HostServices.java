@@ -11,5 +11,6 @@ import io.raftkit.runtime.limits.NodeLimits;
  */
 public record HostServices(NodeLimits limits, GroupWatch watch, ActiveVersions versions) {
     /** For a node without a host. */
-    public static final HostServices LONE = new HostServices(NodeLimits.NONE, GroupWatch.LONE, new ActiveVersions());
+    public static final HostServices STANDALONE =
+            new HostServices(NodeLimits.NONE, GroupWatch.STANDALONE, new ActiveVersions());
 }

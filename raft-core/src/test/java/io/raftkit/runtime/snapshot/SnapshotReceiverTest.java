@@ -123,7 +123,7 @@ class SnapshotReceiverTest {
                 RaftConfig.DEFAULTS,
                 new SplittableRandom(1));
         NodeLoops loops = new NodeLoops(loop, new MemoryNetwork().transport(settings.self()), settings);
-        PreStartServices parts = PreStartServices.create(settings, NodeListener.NONE, loop, GroupWatch.LONE);
+        PreStartServices parts = PreStartServices.create(settings, NodeListener.NONE, loop, GroupWatch.STANDALONE);
         return new SnapshotReceiver(
                 new RecoveredLog.Scan(INCARNATION, LogId.ZERO).finish(),
                 store,

@@ -4,6 +4,8 @@
  *
  * <p>Contracts are {@link io.raftkit.testkit.contract.LogStoreContract}, {@link
  * io.raftkit.testkit.contract.DurableLogStoreContract} and {@link io.raftkit.testkit.contract.LogStoreKillContract};
+ * {@link io.raftkit.testkit.contract.SharedLogContract} and {@link
+ * io.raftkit.testkit.contract.DurableSharedLogContract};
  * {@link io.raftkit.testkit.contract.SnapshotStoreContract}, {@link
  * io.raftkit.testkit.contract.DirectorySnapshotStoreContract} and {@link
  * io.raftkit.testkit.contract.SnapshotStoreKillContract}; {@link io.raftkit.testkit.contract.TransportContract};
