@@ -1,5 +1,6 @@
 package io.raftkit.runtime.node;
 
+import io.raftkit.consensus.RestoredMembers;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeId;
@@ -101,6 +102,8 @@ public final class EventReporter implements RiskSource {
         }
         if (settings.joinAs() != null) {
             info(LOG, "{} joins the cluster through {}", settings, settings.others());
+        } else if (RestoredMembers.areIn(status.configuration())) {
+            info(LOG, "{} was restored from a backup. The first election waits for all restored members", settings);
         } else if (settings.neverBootstraps() && status.lastIndex() == 0) {
             String obstacle = "its log is empty, and with neverBootstrap it waits for an existing cluster. Check that"
                     + " its disk is mounted; to begin a new cluster, start once without that setting";

@@ -47,6 +47,7 @@ class OperationsGuideIT {
     void everyCommandForBackupAndRecoveryWorks() throws Exception {
         assertThat(run(afterTheStart(commands("RECOVERY.md", 11))))
                 .containsSubsequence("backup.raft is verified", "hello", "only member of the new cluster", "hello");
+        assertThat(directory.resolve("2.log")).content().containsOnlyOnce("was restored from a backup");
     }
 
     private static List<String> commands(String name, int leastBlocks) throws IOException {
