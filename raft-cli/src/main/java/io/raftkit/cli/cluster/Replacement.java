@@ -191,8 +191,8 @@ final class Replacement {
             }
             if (++polls == POLLS_TO_CONNECT && !isConnected(member.id(), cluster.servers())) {
                 say("node " + member.id() + " has not connected at " + member.address()
-                        + ": start it there, and let it join. If the address is wrong, run 'raftkit member remove "
-                        + member.id() + "'");
+                        + " yet; still waiting. If it is not running, start it there with --join."
+                        + " If the address is wrong, run 'raftkit member remove " + member.id() + "'");
             }
             pause(waiting);
         }

@@ -86,8 +86,8 @@ final class LoggedSchemas {
         if (peers.members().isEmpty() && !settings.holdsVersion()) {
             return null;
         }
-        // A cluster's only member skipped this check when it first applied the entries. So a replay checks them against
-        // the newest active schemas.
+        // A cluster's only member may have applied these entries without a limit, so its state may use fields that were
+        // not active then. A replay must not reject them, so it uses the newest active schemas.
         boolean wasAlone = applied != null && applied.members().size() == 1;
         return wasAlone
                         || compared == null

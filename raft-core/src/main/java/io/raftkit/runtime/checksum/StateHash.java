@@ -25,7 +25,7 @@ public record StateHash(long index, long strict, long declared, StateDigest unor
     public static final long NONE = 0;
     public static final int BYTES = 3 * Long.BYTES + StateDigest.BYTES;
 
-    /** Computes the hashes from one capture after another. */
+    /** Computes one {@link StateHash} from the captures of one or more state machines, which are added in order. */
     public static final class Builder {
         private static final int BYTES_BETWEEN_PAUSES = 1 << 16;
 

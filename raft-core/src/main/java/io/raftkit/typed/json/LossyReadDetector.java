@@ -14,8 +14,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Finds the data that is lost when a JSON value is decoded with a reader's schema. A conversion such as 5.99 to 5, or
- * null to 0, counts as a loss only if this node's own schema does not cause the same conversion.
+ * Finds the data that is lost when a JSON value is decoded with the schema {@code reader}, which may belong to
+ * another version of the application. A conversion such as 5.99 to 5, or null to 0, is not reported if this node's
+ * schema, {@code own}, makes it too.
  */
 final class LossyReadDetector {
     /** Limits the length of names in messages, because they come from the input and are sent to the client. */

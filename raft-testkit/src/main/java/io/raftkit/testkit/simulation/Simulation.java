@@ -187,8 +187,8 @@ public final class Simulation {
     }
 
     /**
-     * Passes the history of the run to {@code histories} when the run ends, also if it failed. In such a run, no client
-     * sends bursts of many concurrent commands, so that a checker can search the history without knowing the log.
+     * Passes the history of the run to {@code histories} when the run ends, also if it failed. With this option, no
+     * client sends bursts of concurrent commands, so that a checker can search the history without knowing the log.
      */
     public Simulation recording(Vocabulary vocabulary, Consumer<History> histories) {
         expectation = new HistoryExpectation(vocabulary, null, histories);

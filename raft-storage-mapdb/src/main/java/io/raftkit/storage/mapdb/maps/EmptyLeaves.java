@@ -20,7 +20,10 @@ import org.mapdb.BTreeMapJava.Node;
  * next one, from the far end of the gap. All other readers get the stored leaf.
  */
 final class EmptyLeaves {
-    /** Reading this many leaves costs about as much as inspecting the call stack. */
+    /**
+     * The number of consecutive empty leaves that a search reads before it skips the rest. A skip inspects the call
+     * stack to learn the search's direction, which costs about as much as these reads.
+     */
     private static final int READS_BEFORE_SKIP = 4;
 
     private static final int MAX_GAPS = 1 << 14;
