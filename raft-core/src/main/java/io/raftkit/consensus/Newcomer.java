@@ -461,11 +461,11 @@ final class Newcomer extends Role {
     }
 
     /**
-     * Whether this server may bootstrap a cluster: not if its {@link BootstrapPolicy} forbids it, or if it has asked to
-     * join, has lost its data, has been in a later term, or lists only itself and has found a cluster.
+     * Whether this server may bootstrap a cluster. It must not if there is any sign of an existing cluster, such as
+     * lost data, or a term beyond that of the first configuration.
      *
-     * <p>On a host, a reported loss may come from the last replica of a deleted group of the same name. The new group
-     * begins once all its members are empty and agree, as a standalone node's cluster does after a restart.
+     * <p>A replica on a host ignores a loss of data that only a peer reports, because that peer may be the last replica
+     * of a deleted group of the same name. The new group begins once all its members are empty and agree.
      */
     private boolean mayBootstrap() {
         boolean isBarred = isLossStored || (hasLostData && !server.quietness.hasHost());

@@ -37,9 +37,9 @@ import java.util.function.Consumer;
  * }</pre>
  *
  * <p>It must be deterministic: the same commands in the same order give the same state and results on every server. All
- * methods except {@link #check} and {@link Capture#writeTo} are called on the node's apply loop (the event loop that
- * applies commands), one at a time. An exception from {@link #apply} stops the node; return errors of the application
- * as results.
+ * methods except {@link #check} and {@link #wrappedStateMachines} are called on the node's apply loop (the event loop
+ * that applies commands), one at a time. A {@link Capture} or {@link QueryCapture} does its work on another thread. An
+ * exception from {@link #apply} stops the node; return errors of the application as results.
  *
  * <p>Each node needs a new, empty object, also when it starts again: the node restores the latest snapshot, and applies
  * all later commands once more.

@@ -14,7 +14,11 @@ import java.util.function.Supplier;
  * @param states the states whose schemas differ from the ones in the scope
  */
 public record AdditionCheck(List<DescribedState> states, SnapshotScope scope) {
-    /** Applies an entry, and returns its result. */
+    /**
+     * Runs {@code apply}, and returns its result.
+     *
+     * @throws StateMachineException if the entry has made a state use a field or value that is not active yet
+     */
     public Bytes around(Supplier<Bytes> apply) {
         List<Object> before = states.stream().map(DescribedState::current).toList();
         Bytes result = apply.get();

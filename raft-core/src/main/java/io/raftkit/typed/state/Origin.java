@@ -12,7 +12,10 @@ record Origin(int version, boolean isEarlier) {
     /** For a snapshot that is read outside a node, as in a unit test. */
     static final Origin UNKNOWN = new Origin(0, true);
 
-    /** Whether a missing field was null, 0 or false: {@code JsonCodec} leaves those out if they have {@code @Since}. */
+    /**
+     * Whether the field's absence from the snapshot means null, 0 or false. True for a {@code @Since} field that was
+     * already active in the snapshot's version, because {@code JsonCodec} omits such a field when it is unset.
+     */
     boolean omitsIfUnset(Label field) {
         return field.since() > 0 && field.since() <= version;
     }

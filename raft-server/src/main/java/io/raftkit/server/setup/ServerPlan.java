@@ -47,8 +47,8 @@ public record ServerPlan(
         int own = members.stream().map(Endpoint::id).toList().indexOf(id);
         if (own < 0) {
             throw BadInputException.of(
-                    "node {} is not among the members {}: choose one of these with {id}, or add it to a"
-                            + " running cluster with {join} and {address}",
+                    "node {} is not among the members {}: check {id}. A node that joins a running cluster, or has"
+                            + " joined one, starts with {join} and {address} instead of the list",
                     id,
                     members);
         }
