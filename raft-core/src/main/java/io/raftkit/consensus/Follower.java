@@ -250,7 +250,7 @@ final class Follower extends Role {
         return isTrusted && server.now() - lastContact < server.electionTimeout();
     }
 
-    /** Keeps the election deadline when a later term begins. Only a leader or a granted vote extends it (§5.2). */
+    /** Keeps the election deadline: a later term alone does not reset the timer (§5.2). */
     @Override
     Follower follow() {
         leader = null;

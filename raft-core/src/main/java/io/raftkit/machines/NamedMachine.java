@@ -167,7 +167,7 @@ public final class NamedMachine implements RiskSource {
                 @Override
                 public void write(byte[] source, int offset, int count) throws IOException {
                     if (count > MAX_INITIAL_BYTES - state.size()) {
-                        throw new IOException("it has more than " + MAX_INITIAL_BYTES + " bytes");
+                        throw new IOException("the initial state exceeds " + MAX_INITIAL_BYTES + " bytes");
                     }
                     state.write(source, offset, count);
                 }

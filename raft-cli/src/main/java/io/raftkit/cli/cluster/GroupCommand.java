@@ -228,7 +228,7 @@ public final class GroupCommand {
     private static void requireFound(Deployment deployment, NodeId host, String done) throws IOException {
         Optional<GroupId> unseen = deployment.unseen(host);
         if (unseen.isPresent()) {
-            throw new IOException(done + ", but it also lacks group " + unseen.get()
+            throw new IOException(done + ", but the host still lacks group " + unseen.get()
                     + ", whose hosts were not found: name their client ports with --client");
         }
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.mapdb.DataInput2;
 import org.mapdb.volume.Volume;
 
-/** Pages as a volume for MapDB, which does not know about commits. */
+/** Presents pages as a MapDB {@link Volume}. {@link PageStore} commits them, so {@link #sync} does nothing. */
 public final class PagedVolume extends Volume {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
