@@ -355,6 +355,22 @@ class ChangedLogicTest extends DepositVersions {
         assertThat(balance("n4")).isEqualTo(10);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void memberThatJoinsDuringARolloutReplaysNoOldCommand(boolean isCompacted) {
+        further = builder ->
+                builder.config(RaftConfig.builder().trailingEntries(0).build());
+        begin(ONCE, "10");
+        if (isCompacted) {
+            ids.forEach(id -> cluster.get(cluster.node(id).snapshot()));
+        }
+        propose("n1", ONCE, "5");
+
+        join(TWICE, 2);
+
+        assertThat(balance("n4")).isEqualTo(15);
+    }
+
     @Test
     void newMemberWaitsForTheSnapshotWhileItsLogCatchesUpSlowly() {
         further = builder -> builder.config(RaftConfig.builder()

@@ -6,7 +6,6 @@ import io.raftkit.model.EntryType;
 import io.raftkit.model.Levels;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.RecoveredLog;
-import io.raftkit.runtime.node.NodeLog;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
@@ -67,7 +66,6 @@ public final class ReplayGuard {
     private final Peers peers;
     private final Durability durability;
     private final SnapshotTaker taker;
-    private final NodeLog log;
     private final EventLoop clock;
     private final int ownVersion;
 
@@ -100,7 +98,6 @@ public final class ReplayGuard {
             Peers peers,
             Durability durability,
             SnapshotTaker taker,
-            NodeLog log,
             RecoveredLog recovered,
             NodeLoops loops) {
         this.settings = settings;
@@ -110,7 +107,6 @@ public final class ReplayGuard {
         this.peers = peers;
         this.durability = durability;
         this.taker = taker;
-        this.log = log;
         this.clock = loops.apply();
         this.ownVersion = settings.levels().application();
         this.appliedBefore = recovered.lastIndex();
@@ -225,10 +221,10 @@ public final class ReplayGuard {
 
     /**
      * Whether entries of the application version in {@code levels} were logged before the active version. A new member
-     * that receives the log from entry 1 does not know the active version yet, and assumes its own.
+     * assumes its own version: the activation may be in a part of the log that it has not received, or follow soon.
      */
     private boolean precedesActiveVersion(Levels levels) {
-        return (isNewMember() && !log.isCompacted(1))
+        return isNewMember()
                 ? levels.application() < ownVersion || schemas.hasStateChanged(levels)
                 : levels.application() < peers.activeVersion();
     }
