@@ -7,6 +7,7 @@ import io.raftkit.server.http.HttpRequest;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.setup.Addresses;
 import io.raftkit.server.setup.ClusterFile;
+import io.raftkit.server.setup.ClusterNode;
 import io.raftkit.server.setup.ServerPlan;
 import io.raftkit.transport.netty.HostPort;
 import io.raftkit.transport.netty.tls.HttpsTrust;
@@ -40,7 +41,8 @@ public final class OtherServers {
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(2);
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(12);
 
-    private final Map<NodeId, HostPort> addresses;
+    private final Map<NodeId, HostPort> listed;
+    private final Map<NodeId, HostPort> defaults;
     private final Function<NodeId, Optional<String>> advertised;
 
     private final Clients clients;
@@ -59,20 +61,24 @@ public final class OtherServers {
             Function<NodeId, Optional<String>> advertised,
             boolean isHttps,
             Supplier<Optional<HttpsTrust>> trust) {
-        this(new HashMap<>(), advertised, new Clients(isHttps, trust), "");
-        if (plan.file() != null) {
-            plan.file()
-                    .nodes()
-                    .forEach(node -> node.httpForOthers().ifPresent(address -> addresses.put(node.id(), address)));
+        this(new HashMap<>(), new HashMap<>(), advertised, new Clients(isHttps, trust), "");
+        ClusterFile file = plan.file();
+        if (file != null) {
+            for (ClusterNode node : file.nodes()) {
+                Map<NodeId, HostPort> addresses = file.withoutHttp().contains(node.id()) ? defaults : listed;
+                node.httpForOthers().ifPresent(address -> addresses.put(node.id(), address));
+            }
         }
     }
 
     private OtherServers(
-            Map<NodeId, HostPort> addresses,
+            Map<NodeId, HostPort> listed,
+            Map<NodeId, HostPort> defaults,
             Function<NodeId, Optional<String>> advertised,
             Clients clients,
             String prefix) {
-        this.addresses = addresses;
+        this.listed = listed;
+        this.defaults = defaults;
         this.advertised = advertised;
         this.clients = clients;
         this.prefix = prefix;
@@ -80,7 +86,7 @@ public final class OtherServers {
 
     /** A view of the same servers that prefixes each forwarded path with {@code path}, the path of a group. */
     public OtherServers below(String path) {
-        return new OtherServers(addresses, advertised, clients, path);
+        return new OtherServers(listed, defaults, advertised, clients, path);
     }
 
     /** Two HTTP clients: one for this server's scheme (HTTP or HTTPS), and one for servers that demand HTTPS. */
@@ -136,10 +142,9 @@ public final class OtherServers {
      * advertised address is preferred, because the server may have been started with another one.
      */
     public Optional<HostPort> address(NodeId server) {
-        Optional<HostPort> listed = Optional.ofNullable(addresses.get(server));
-        return listed.filter(address -> !ClusterFile.isDefaultHttp(server, address))
+        return Optional.ofNullable(listed.get(server))
                 .or(() -> advertised.apply(server).flatMap(OtherServers::parsed))
-                .or(() -> listed);
+                .or(() -> Optional.ofNullable(defaults.get(server)));
     }
 
     private static Optional<HostPort> parsed(String address) {

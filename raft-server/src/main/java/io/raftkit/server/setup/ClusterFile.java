@@ -26,8 +26,9 @@ import org.jspecify.annotations.Nullable;
  * {@code "http"} and {@code "clients"} address for each node.
  *
  * @param nodes in the order of their ids, shorter ones first
+ * @param withoutHttp the nodes for which the file lists no HTTP address; they may have the default one
  */
-public record ClusterFile(Path path, List<ClusterNode> nodes) {
+public record ClusterFile(Path path, List<ClusterNode> nodes, Set<NodeId> withoutHttp) {
     private static final Set<String> FIELDS = new TreeSet<>(List.of("id", "addr", "http", "clients"));
     private static final String FORM = "expected {\"1\": {\"id\": 1, \"addr\": \":6001\"}, ...}";
     private static final long MAX_BYTES = 1 << 20;
@@ -37,6 +38,11 @@ public record ClusterFile(Path path, List<ClusterNode> nodes) {
         Comparator<ClusterNode> byLength =
                 Comparator.comparingInt(node -> node.id().value().length());
         nodes = nodes.stream().sorted(byLength.thenComparing(ClusterNode::id)).toList();
+        withoutHttp = Set.copyOf(withoutHttp);
+    }
+
+    public ClusterFile(Path path, List<ClusterNode> nodes) {
+        this(path, nodes, Set.of());
     }
 
     /**
@@ -46,18 +52,19 @@ public record ClusterFile(Path path, List<ClusterNode> nodes) {
      */
     public static ClusterFile read(Path path) {
         List<ClusterNode> nodes = new ArrayList<>();
-        parse(path).forEach((key, value) -> nodes.add(Entry.of(path, key, value).node()));
+        Set<NodeId> withoutHttp = new TreeSet<>();
+        parse(path).forEach((key, value) -> {
+            Entry entry = Entry.of(path, key, value);
+            nodes.add(entry.node());
+            if (!entry.fields().containsKey("http")) {
+                withoutHttp.add(entry.id());
+            }
+        });
         if (nodes.isEmpty()) {
             throw new BadInputException(path + " names no nodes: " + FORM);
         }
         requireDistinctAddresses(path, nodes);
-        return new ClusterFile(path, nodes);
-    }
-
-    /** Whether this is the HTTP address that a node gets if the file lists none. */
-    public static boolean isDefaultHttp(NodeId id, HostPort address) {
-        return address.host().equals(Addresses.LOOPBACK)
-                && id.value().equals(Integer.toString(address.port() - FIRST_HTTP_PORT));
+        return new ClusterFile(path, nodes, withoutHttp);
     }
 
     /**
@@ -89,11 +96,12 @@ public record ClusterFile(Path path, List<ClusterNode> nodes) {
         } catch (JsonProcessingException e) {
             JsonLocation where = e.getLocation();
             String place = where == null ? "" : " line " + where.getLineNr() + " column " + where.getColumnNr();
+            // Drop Jackson's suffix "(start marker at ...)", which has a placeholder instead of the file's name.
             String problem = e.getOriginalMessage()
                     .lines()
                     .findFirst()
                     .orElse("malformed")
-                    .replaceAll(" \\(start marker at .*", ""); // names a source that Jackson does not show
+                    .replaceAll(" \\(start marker at .*", "");
             throw new BadInputException(path + place + " is not valid JSON: " + problem, e);
         } catch (IOException e) {
             throw new BadInputException("cannot read the cluster file " + path + ": " + e.getMessage(), e);

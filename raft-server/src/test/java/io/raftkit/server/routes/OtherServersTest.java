@@ -17,7 +17,8 @@ class OtherServersTest {
     private static final String CLUSTER = """
         {"1": {"id": 1, "addr": ":6001"},
          "2": {"id": 2, "addr": ":6002"},
-         "3": {"id": 3, "addr": ":6003", "http": "gateway:80"}}
+         "3": {"id": 3, "addr": ":6003", "http": "gateway:80"},
+         "5": {"id": 5, "addr": ":6005", "http": "127.0.0.1:8005"}}
         """;
 
     @ParameterizedTest
@@ -25,7 +26,8 @@ class OtherServersTest {
         "2, 127.0.0.1:9002, 127.0.0.1:9002",
         "2,               , 127.0.0.1:8002",
         "3, 127.0.0.1:9003, gateway:80",
-        "4, 127.0.0.1:9004, 127.0.0.1:9004"
+        "4, 127.0.0.1:9004, 127.0.0.1:9004",
+        "5, 127.0.0.1:9005, 127.0.0.1:8005"
     })
     void advertisedAddressReplacesTheDefaultButNotAListedOne(
             String server, String advertised, String expected, @TempDir Path directory) throws IOException {
