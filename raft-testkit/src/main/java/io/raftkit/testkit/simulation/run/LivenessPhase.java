@@ -323,7 +323,7 @@ final class LivenessPhase {
 
     private static boolean isOutvoted(SimulatedNode node) {
         return node.raft()
-                .filter(raft -> raft.health().cause() == NodeHealth.Cause.REPLICAS_DIFFER)
+                .filter(raft -> raft.health().reason().contains(" is outvoted, so it is not ready"))
                 .isPresent();
     }
 
