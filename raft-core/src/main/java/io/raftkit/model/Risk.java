@@ -31,7 +31,7 @@ public record Risk(Kind kind, String description) {
 
         /**
          * A member keeps the cluster from activating a newer version, because of its setting {@code newestFeatures} or
-         * because it is not upgraded yet. Raises no alert: see {@link #isAlarm}.
+         * {@code holdVersion}, or because it is not upgraded yet. Raises no alert: see {@link #isAlarm}.
          */
         VERSION_HELD,
 

@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
  * Runs the {@link ServiceProbe} once per election timeout, and reacts to poor health: logs each cause once, and fails
  * requests for events that this node cannot serve.
  *
- * <p>A probe would wake a quiet (idle) group, so probing pauses while the group is quiet and has no pending work.
+ * <p>A probe would wake a quiet (idle) group, so while the group is quiet and has no pending work, only its apply loop
+ * is probed, and less often.
  */
 @NodeScope
 final class HealthWatch {

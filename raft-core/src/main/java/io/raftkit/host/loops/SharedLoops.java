@@ -85,7 +85,7 @@ public final class SharedLoops implements AutoCloseable {
         return new View(group.toString());
     }
 
-    /** Stops the pools and the host's own loops. Call this after each {@link #view} is closed. */
+    /** Stops the pools and the host's own loops. Call this once all {@linkplain #view views} are closed. */
     @Override
     public void close() {
         query.close();

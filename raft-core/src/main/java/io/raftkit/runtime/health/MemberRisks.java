@@ -213,7 +213,9 @@ public final class MemberRisks {
         if (behind.size() < holders.ofApplication().size()) {
             risks.add(new Risk(
                     Risk.Kind.VERSION_HELD,
-                    version + " waits for its confirmation: the members " + deliberate + " have holdVersion"));
+                    version + " waits for its confirmation: the members " + deliberate + " have holdVersion."
+                            + " To activate it, run 'raftkit version confirm "
+                            + holders.highest().application() + "'"));
         }
         return risks;
     }

@@ -69,8 +69,8 @@ public final class SessionExpiry {
     private long quietWait;
 
     /**
-     * The extended delay between two checks on the leader of a quiet (idle) group. The next check may count this time
-     * on top of {@link #MAX_STEP_NANOS}.
+     * How long the leader of a quiet (idle) group has chosen to wait for the next check. That check may age sessions by
+     * this much more than {@link #MAX_STEP_NANOS}, because a planned wait is not a pause of the process.
      */
     private long plannedWait;
 

@@ -178,7 +178,10 @@ public final class LeaderTimers {
         }
     }
 
-    /** Half of the remaining time, because log timestamps may advance at twice the normal speed (ADR 0021). */
+    /**
+     * Half of the remaining time, because log timestamps may advance at twice the normal speed (ADR 0021); at most
+     * {@link #MAX_WAIT_MILLIS}.
+     */
     private static long waitNanos(long millisLeft) {
         return TimeUnit.MILLISECONDS.toNanos(Math.min(millisLeft - millisLeft / 2, MAX_WAIT_MILLIS));
     }
