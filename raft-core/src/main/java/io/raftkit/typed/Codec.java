@@ -59,6 +59,7 @@ public interface Codec<T> {
      * Decodes a command that was checked by an earlier application version. Like {@link #decode}, but ignores unknown
      * fields at any depth, because this version must have removed them. Unknown types and enum constants are still
      * rejected. Clients also decode results with this method, because a node may run another application version.
+     * The default calls {@link #decode}; override it if that rejects unknown fields.
      *
      * @throws IllegalArgumentException if the bytes do not encode such a value; the message names type and field
      */

@@ -59,9 +59,10 @@ final class StateSurvey {
     /** The reports with a hash that is recent enough for the running survey. */
     private final Map<NodeId, HashReport> hashes = new TreeMap<>();
 
-    /** The members that the running survey waits for, and those that any survey has asked since they connected. */
+    /** The members that the running survey waits for. */
     private List<NodeId> awaited = List.of();
 
+    /** The members that any survey has asked since they connected. */
     private final Set<NodeId> asked = new HashSet<>();
 
     /** The highest applied entry of any member, at the last step and at the one before. */

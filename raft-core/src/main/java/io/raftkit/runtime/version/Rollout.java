@@ -106,7 +106,8 @@ public final class Rollout {
     }
 
     /**
-     * Whether this node has never caught up, even before a restart. Initial members of a cluster also start that way.
+     * Whether this node started as a new member and has not caught up since. It is new if the last configuration or
+     * version declarations in its log did not include it. Initial members of a cluster also start that way.
      */
     public boolean isJoining() {
         return isNewMember && !hasCaughtUp();

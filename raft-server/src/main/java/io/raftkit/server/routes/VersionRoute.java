@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 
 /**
  * {@code POST /members/version/{number}/confirm}, which lets an application version that waits for confirmation become
- * active. The path is below {@code /members}, because applications may use any other path.
+ * active. The path is below {@code /members}, because a new top-level path could clash with an application's.
  *
  * @param next answers all other paths
  */

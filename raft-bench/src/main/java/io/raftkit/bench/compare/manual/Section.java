@@ -14,7 +14,7 @@ import java.util.List;
  * @param rounds how often each of them runs
  */
 public record Section(String name, String command, String brief, List<String> contenders, int rounds) {
-    /** Options of all sections in {@link #ALL} that compare libraries. {@code PERFORMANCE.md} names them only once. */
+    /** Options of all sections in {@link #ALL} that compare libraries. The manual omits them from each command. */
     static final String SHARED = "--jvm-for workload --windows 3";
 
     private static final String SERVED = "compare --value 16 --window 5s ";
