@@ -2,6 +2,7 @@ package io.raftkit.typed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkit.model.Levels;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import java.time.Duration;
@@ -89,6 +90,22 @@ class RemovedFeatureTest extends Deployments {
         propose("n1", WITH_LIST, new WithList.Wait(List.of("ann")));
         propose("n1", WITH_LIST, new WithList.Wait(List.of()));
         propose("n1", WITH_LIST, new WithList.Buy());
+
+        roll(WITHOUT_LIST, 2);
+
+        awaitVersion(2);
+        assertAllHave(1);
+    }
+
+    @Test
+    void removedCommandFromBeforeTheFirstSchemasStopsNoNode() {
+        settings = builder -> builder.checkpointTimeout(Duration.ZERO);
+        features = Levels.SHAPES - 1;
+        startAll(WITH_LIST, 1);
+        propose("n1", WITH_LIST, new WithList.Wait(List.of()));
+        propose("n1", WITH_LIST, new WithList.Buy());
+        features = Levels.NEWEST;
+        roll(WITH_LIST, 1);
 
         roll(WITHOUT_LIST, 2);
 

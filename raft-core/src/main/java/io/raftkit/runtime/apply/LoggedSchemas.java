@@ -74,6 +74,16 @@ final class LoggedSchemas {
         return schemas.areKnown() && !areSchemasEqual;
     }
 
+    /**
+     * Whether members of this version take no snapshots until it is active. This uses the schemas at the end of the
+     * log, because a replay may not have reached their declaration yet.
+     */
+    boolean preventSnapshots() {
+        return schemas.objectionToSnapshot(
+                        state.levels(), rollout.declarations().inForce())
+                != null;
+    }
+
     boolean hasStateChanged(Levels levels) {
         return mayDiffer() && schemas.additionCheck(levels, compared) != null;
     }

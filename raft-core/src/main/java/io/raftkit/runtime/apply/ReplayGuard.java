@@ -265,9 +265,8 @@ public final class ReplayGuard {
     private Fetch fetch(LogEntry entry, String reason, boolean isRequired, boolean mayUseStored) {
         LOG.info("{} fetches a snapshot instead of applying entry {}: {}", settings, entry.id(), reason);
         fetchedFor = entry.index();
-        // If this version cannot take a snapshot now, the other members may be unable to as well. Then accept a
-        // snapshot that they have already stored.
-        return new Fetch(isRequired, mayUseStored && state.objectionToSnapshot() != null);
+        // If the upgraded members cannot take a snapshot now, accept one that they have already stored.
+        return new Fetch(isRequired, mayUseStored && schemas.preventSnapshots());
     }
 
     private Stop stop(LogEntry entry, String reason) {
