@@ -342,7 +342,8 @@ final class MoveCoordinator {
         if (next.objection().isPresent()) {
             fail(State.INVALID, next.objection().orElseThrow());
         } else if (context.isOver(progressedAt, Move.MAX_TIMEOUTS_OF_A_CHANGE)) {
-            fail(State.ABANDONED, obstacle);
+            String lag = "; " + target + " has applied " + applied + " of " + status.commitIndex() + " entries";
+            fail(State.ABANDONED, hasCaughtUp() ? obstacle + lag : obstacle);
         } else {
             change(replica, status, next);
         }

@@ -11,10 +11,12 @@ import io.raftkit.model.Configuration;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.RaftConfig;
 import io.raftkit.testkit.simulation.cluster.SystemUnderTest;
 import io.raftkit.testkit.simulation.environment.Draw;
 import io.raftkit.testkit.simulation.fault.HardwareFaults;
 import io.raftkit.testkit.simulation.observation.Violation;
+import io.raftkit.testkit.simulation.run.Pace;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -51,6 +53,7 @@ final class JobsRun {
     private static final int REPLICAS = 3;
     private static final int CHANGES = 3;
     private static final int WAITS = 100;
+    private static final int BYTES_OF_ONE_ENTRY = 64;
     private static final Set<HostPlan.Fault> OUTAGES = EnumSet.range(HostPlan.Fault.CRASH, HostPlan.Fault.FAIL);
 
     private final SplittableRandom random;
@@ -102,8 +105,19 @@ final class JobsRun {
                 plan.faultNanos(),
                 faults,
                 rates,
-                plan.pace(),
+                sustainablePace(plan),
                 false);
+    }
+
+    /**
+     * Leaves out the bursts if only one entry can be in flight. They would saturate each link, so that a new replica
+     * could never catch up, and the leader would be right not to promote it.
+     */
+    private static Pace sustainablePace(HostPlan plan) {
+        RaftConfig config = plan.settings().config();
+        long window = Math.min(config.maxInFlightBytes(), (long) config.maxInFlightMessages() * config.maxBatchBytes());
+        Pace pace = plan.pace();
+        return window > BYTES_OF_ONE_ENTRY ? pace : new Pace(pace.faultNanos(), pace.calmNanos(), 0);
     }
 
     List<Event> run() {
