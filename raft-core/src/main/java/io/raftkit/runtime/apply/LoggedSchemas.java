@@ -75,13 +75,13 @@ final class LoggedSchemas {
     }
 
     /**
-     * Whether members of this version take no snapshots until it is active. This uses the schemas at the end of the
-     * log, because a replay may not have reached their declaration yet.
+     * Whether members of this version take no snapshots until it is active. If the replay has not reached any schemas
+     * yet, those at the end of the log decide.
      */
     boolean preventSnapshots() {
-        return schemas.objectionToSnapshot(
-                        state.levels(), rollout.declarations().inForce())
-                != null;
+        Declaration active =
+                compared != null ? compared : rollout.declarations().inForce();
+        return schemas.objectionToSnapshot(state.levels(), active) != null;
     }
 
     boolean hasStateChanged(Levels levels) {
