@@ -44,6 +44,14 @@ final class DivergenceRepair {
                         == 1;
     }
 
+    /** Whether results vary, and a member cannot prove the states equal until its hung disk is repaired. */
+    private boolean lacksHashOfHungMember(Group group, RaftNode node) {
+        return swarm.has(FeatureKind.VARYING_RESULTS)
+                && swarm.members(group).stream()
+                        .filter(member -> member.machine.faults().hangsForGood())
+                        .anyMatch(member -> node.health().reason().contains("no hash came from " + member.id()));
+    }
+
     static boolean isOutvoted(RaftNode node) {
         return node.health().reason().contains("is outvoted");
     }
@@ -55,7 +63,7 @@ final class DivergenceRepair {
         }
         boolean isOutvoted = isOutvoted(node);
         if (!swarm.historyOf(replica.group).hasDiverged() && !Rebuilds.hasFallenBack(node)) {
-            if (swarm.hasFaults() || cannotBeDecided(replica.group)) {
+            if (swarm.hasFaults() || cannotBeDecided(replica.group) || lacksHashOfHungMember(replica.group, node)) {
                 undecidableAt = swarm.time().now();
             }
             long decidableRounds = (swarm.time().now() - undecidableAt) / swarm.timeout();
