@@ -321,10 +321,12 @@ final class LivenessPhase {
         return member.incarnation().equals(Incarnation.UNKNOWN);
     }
 
-    private static boolean isOutvoted(SimulatedNode node) {
-        return node.raft()
-                .filter(raft -> raft.health().reason().contains(" is outvoted, so it is not ready"))
-                .isPresent();
+    /** Whether the node should not lead, because it differs from a majority or rebuilds its state. */
+    private static boolean isUnfitToLead(SimulatedNode node) {
+        String reason = node.raft().map(raft -> raft.health().reason()).orElse("");
+        return reason.contains(" is outvoted, so it is not ready")
+                || reason.contains(node.id() + " differs from ")
+                || reason.contains(" is rebuilding its state");
     }
 
     /** Whether there is a leader, and no voter that is working and has kept its disk has a higher priority. */
@@ -338,20 +340,24 @@ final class LivenessPhase {
 
     /**
      * Checks that no working member moves to a later term while no fault occurs. Not even a removed node or a node that
-     * has lost its data may cause that. A leader that is outvoted meanwhile must transfer its leadership, so the check
+     * has lost its data may cause that. A leader that turns unfit meanwhile must transfer its leadership, so the check
      * then begins again with its successor.
      */
     private void leadershipStaysStable() {
         SimulatedNode leader = leader();
-        boolean wasOutvoted = isOutvoted(leader);
+        boolean wasUnfit = isUnfitToLead(leader);
+        boolean[] isUnfit = {false};
         long term = leader.status().map(NodeStatus::term).orElse(0L);
         NodeId[] campaigning = {null};
         for (int wait = 0; wait < WAITS_WITHOUT_CHANGE && campaigning[0] == null; wait++) {
-            run(1, () -> false); // terms never decrease, so no election is missed
+            run(1, () -> {
+                isUnfit[0] |= leader.status().map(NodeStatus::term).orElse(0L) > term && isUnfitToLead(leader);
+                return false; // terms never decrease, so no election is missed
+            });
             statuses().stream().filter(each -> each.term() > term).forEach(each -> campaigning[0] = each.id());
         }
-        if (campaigning[0] != null && !wasOutvoted && isOutvoted(leader)) {
-            waitFor(WAITS_TO_ELECT, "a successor of the outvoted leader", this::hasLeader);
+        if (campaigning[0] != null && !wasUnfit && isUnfit[0]) {
+            waitFor(WAITS_TO_ELECT, "a successor of the unfit leader", this::hasLeader);
             leadershipStaysStable();
         } else if (campaigning[0] != null) {
             throw cluster.failure(
