@@ -19,6 +19,7 @@ import io.raftkit.testkit.simulation.observation.Observers;
 import io.raftkit.testkit.simulation.run.SimulationRun;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -101,6 +102,11 @@ final class ClusterWorld implements World, Group, Observer {
     @Override
     public long commitIndex() {
         return Math.max(commitIndex, cluster.oracles().committedLog().lastIndex());
+    }
+
+    @Override
+    public NavigableMap<Long, Configuration> configurations() {
+        return cluster.oracles().committedLog().configurations();
     }
 
     @Override

@@ -88,7 +88,13 @@ final class DivergenceRepair {
      */
     private boolean hasSpreadUnnoticed(Replica replica, RaftNode node) {
         long firstMismatch = node.gauges().differences().get(0).firstIndex();
-        int needed = Math.min(2, node.status().configuration().voters().size());
+        // A single voter may have outvoted this node before further voters were added.
+        var then = replica.group
+                .configurations()
+                .floorEntry(node.gauges().differences().get(0).lastIndex());
+        boolean hadOneVoter = then != null && then.getValue().voters().size() == 1;
+        int needed = Math.min(
+                hadOneVoter ? 1 : 2, node.status().configuration().voters().size());
         return replica.isCorrect() && swarm.historyOf(replica.group).wrongBefore(firstMismatch) >= needed;
     }
 

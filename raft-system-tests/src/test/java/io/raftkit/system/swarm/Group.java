@@ -14,6 +14,7 @@ import io.raftkit.testkit.simulation.observation.Observers;
 import io.raftkit.testkit.simulation.observation.Violation;
 import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -24,6 +25,9 @@ public interface Group {
 
     /** The highest index that any node knows to be committed. */
     long commitIndex();
+
+    /** All committed configurations by log index. */
+    NavigableMap<Long, Configuration> configurations();
 
     /** The last committed configuration; empty before the first election. */
     Optional<Configuration> configuration();

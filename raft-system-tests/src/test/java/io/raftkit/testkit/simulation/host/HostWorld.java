@@ -19,6 +19,7 @@ import io.raftkit.testkit.simulation.observation.Observers;
 import io.raftkit.testkit.simulation.observation.ReadLevel;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -118,6 +119,11 @@ public final class HostWorld implements World {
         @Override
         public long commitIndex() {
             return group.oracles().committedLog().lastIndex();
+        }
+
+        @Override
+        public NavigableMap<Long, Configuration> configurations() {
+            return group.oracles().committedLog().configurations();
         }
 
         @Override
