@@ -11,12 +11,10 @@ import io.raftkit.model.Configuration;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
-import io.raftkit.model.RaftConfig;
 import io.raftkit.testkit.simulation.cluster.SystemUnderTest;
 import io.raftkit.testkit.simulation.environment.Draw;
 import io.raftkit.testkit.simulation.fault.HardwareFaults;
 import io.raftkit.testkit.simulation.observation.Violation;
-import io.raftkit.testkit.simulation.run.Pace;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -53,7 +51,7 @@ final class JobsRun {
     private static final int REPLICAS = 3;
     private static final int CHANGES = 3;
     private static final int WAITS = 100;
-    private static final int BYTES_OF_ONE_ENTRY = 64;
+    private static final int TINY_BATCH_BYTES = 150;
     private static final Set<HostPlan.Fault> OUTAGES = EnumSet.range(HostPlan.Fault.CRASH, HostPlan.Fault.FAIL);
 
     private final SplittableRandom random;
@@ -105,19 +103,16 @@ final class JobsRun {
                 plan.faultNanos(),
                 faults,
                 rates,
-                sustainablePace(plan),
+                plan.pace(),
                 false);
     }
 
     /**
-     * Leaves out the bursts if only one entry can be in flight. They would saturate each link, so that a new replica
-     * could never catch up, and the leader would be right not to promote it.
+     * Whether a new replica can catch up during bursts. The leader reads old entries from its store one batch at a
+     * time. With tiny batches, bursts outrun these reads, and the leader is right not to promote the replica.
      */
-    private static Pace sustainablePace(HostPlan plan) {
-        RaftConfig config = plan.settings().config();
-        long window = Math.min(config.maxInFlightBytes(), (long) config.maxInFlightMessages() * config.maxBatchBytes());
-        Pace pace = plan.pace();
-        return window > BYTES_OF_ONE_ENTRY ? pace : new Pace(pace.faultNanos(), pace.calmNanos(), 0);
+    private boolean canCatchUpDuringBursts() {
+        return deployment.settings().config().maxBatchBytes() > TINY_BATCH_BYTES;
     }
 
     List<Event> run() {
@@ -219,6 +214,7 @@ final class JobsRun {
     private void complete(Goal goal, Predicate<SimulatedGroup> promise) {
         HostFaults faults = new HostFaults(deployment, new Operator(deployment, random.split()), random.split());
         deployment.calm(false);
+        clients.allowBursts(true);
         deployment.perform(faults::start);
         long end = deployment.time().now() + deployment.plan().faultNanos() / 2;
         boolean isDone = false;
@@ -229,6 +225,7 @@ final class JobsRun {
         }
         deployment.perform(() -> {
             faults.stop();
+            clients.allowBursts(canCatchUpDuringBursts());
             deployment.calm(true);
             deployment.heal();
             deployment.hosts().forEach(SimulatedHost::start);

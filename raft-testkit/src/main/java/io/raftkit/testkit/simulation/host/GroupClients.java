@@ -26,6 +26,7 @@ final class GroupClients {
     private final List<Client> clients = new ArrayList<>();
     private final List<GroupId> busyGroups = new ArrayList<>();
     private final BurstClient bursts;
+    private boolean allowsBursts = true;
     private boolean isStopped;
 
     GroupClients(Deployment deployment, SplittableRandom random) {
@@ -50,6 +51,11 @@ final class GroupClients {
         }
         clients.forEach(Client::think);
         bursts.start();
+    }
+
+    /** Pauses or resumes the bursts. The other clients keep sending. */
+    void allowBursts(boolean allows) {
+        allowsBursts = allows;
     }
 
     /** The clients send nothing more. */
@@ -87,7 +93,7 @@ final class GroupClients {
         public List<BurstClient.Leader> leaders() {
             return busyGroups.stream()
                     .flatMap(id -> deployment.group(id).leader().stream())
-                    .filter(node -> node.host().isActive())
+                    .filter(node -> allowsBursts && node.host().isActive())
                     .<BurstClient.Leader>map(
                             node -> (command, whenDone) -> node.propose(command, node.raft()::propose, whenDone))
                     .toList();
