@@ -98,7 +98,8 @@ final class CommandReader<C> implements RiskSource {
             return value;
         } catch (IllegalArgumentException e) {
             String remedy = isEarlier
-                    ? "An earlier version wrote it: start this node with a version that still reads it"
+                    ? "An earlier version wrote it: start this node with a version that still reads it,"
+                            + " and take a snapshot before you upgrade it again"
                     : remedyWithinVersion(context);
             throw new StateMachineException(
                     "entry " + entry(context) + " has a command that other nodes apply, but this version of the"
