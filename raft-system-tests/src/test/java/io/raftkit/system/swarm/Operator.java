@@ -177,8 +177,9 @@ final class Operator {
             if (now.containsKey(Cause.REPLICAS_DIFFER)) {
                 swarm.verdicts.whileReplicasDiffer(replica.group);
             }
-            if (!swarm.hasFaults() && DivergenceRepair.isOutvoted(node)) {
-                call(); // a difference may be found long after its cause
+            boolean needsBackup = now.containsKey(Risk.Kind.DAMAGE) && isBeyondRepair(replica);
+            if (!swarm.hasFaults() && (needsBackup || DivergenceRepair.isOutvoted(node))) {
+                call(); // damage or a difference may be found long after its cause
             }
             if (!swarm.hasFaults()
                     && now.getOrDefault(Cause.NOT_A_MEMBER, 0) >= ROUNDS_TO_REPAIR
@@ -339,11 +340,15 @@ final class Operator {
     }
 
     private void repairDamage(Replica replica, int age) {
-        if (age >= ROUNDS_TO_REPAIR && replica.isCorrupt() && !hasIntactPeer(replica)) {
+        if (age >= ROUNDS_TO_REPAIR && isBeyondRepair(replica)) {
             restoreFiles(replica);
         }
         replica.ofSnapshot.removeFilesSetAside();
         replica.ofState.removeFilesSetAside();
+    }
+
+    private boolean isBeyondRepair(Replica replica) {
+        return replica.isCorrupt() && !hasIntactPeer(replica);
     }
 
     private boolean hasIntactPeer(Replica replica) {
@@ -358,6 +363,9 @@ final class Operator {
 
     /** A stopped node has no code, so its message decides. */
     private void repairStopped(Replica replica, Throwable failure) {
+        if (VersionRepair.asksForUpgrade(failure) && versions.awaitsElection(replica.id())) {
+            return;
+        }
         replica.failure = null;
         String advice = String.valueOf(failure.getMessage());
         if (VersionRepair.asksForUpgrade(failure)) {
@@ -366,7 +374,7 @@ final class Operator {
             if (replica.group.levels().application() < swarm.application.latest) {
                 versions.install(replica.id(), swarm.application.latest - 1);
             }
-        } else if (replica.isCorrupt() && !hasIntactPeer(replica)) {
+        } else if (isBeyondRepair(replica)) {
             restoreFiles(replica);
         } else if (advice.contains("give this server empty directories") && !replica.group.empty(replica.id())) {
             restoreFiles(replica);

@@ -62,6 +62,19 @@ final class VersionRepair {
         });
     }
 
+    /**
+     * Whether a group on this machine still has the old version, and knows no leader. It has not applied its log then,
+     * so {@link #upgrade} could not take the snapshot for which the machine may have been rolled back.
+     */
+    boolean awaitsElection(NodeId machine) {
+        return swarm.world().groups().stream()
+                .filter(group -> group.levels().application() < swarm.application.latest)
+                .flatMap(group -> swarm.members(group).stream())
+                .filter(member -> member.id().equals(machine))
+                .flatMap(member -> member.node().stream())
+                .anyMatch(node -> node.health().isLive() && node.status().leader() == null);
+    }
+
     /** Takes snapshots first, so that version 2 need not read the commands that it has removed. */
     void upgrade(NodeId machine) {
         if (!swarm.has(FeatureKind.UPGRADES)) {
