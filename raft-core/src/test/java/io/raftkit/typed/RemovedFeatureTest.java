@@ -114,6 +114,28 @@ class RemovedFeatureTest extends Deployments {
     }
 
     @Test
+    void nodesThatAllStopAtARemovedCommandAdviseASnapshotThatAllowsTheUpgrade() {
+        settings = builder -> builder.checkpointTimeout(Duration.ZERO);
+        startAll(WITH_LIST, 1);
+        propose("n1", WITH_LIST, new WithList.Wait(List.of()));
+        propose("n1", WITH_LIST, new WithList.Buy());
+
+        restartAll(WITHOUT_LIST, 2);
+        for (String id : ids) {
+            cluster.await(() -> cluster.node(id).failure().isPresent());
+            assertThat(cluster.node(id).failure().orElseThrow())
+                    .hasMessageContainingAll("a version that still reads it", "take a snapshot");
+        }
+
+        restartAll(WITH_LIST, 1);
+        ids.forEach(id -> cluster.get(cluster.node(id).snapshot()));
+        restartAll(WITHOUT_LIST, 2);
+
+        awaitVersion(2);
+        assertAllHave(1);
+    }
+
+    @Test
     void aCommandThatOneNodeHasRenamedStillWorksUnderItsOldName() {
         startAll(WITH_LIST, 1);
         propose("n2", WITH_LIST, new WithList.Buy());
