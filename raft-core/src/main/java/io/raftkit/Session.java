@@ -84,10 +84,11 @@ public final class Session implements AutoCloseable {
     /**
      * Proposes a command like {@link #propose(Bytes)}, and waits no longer than {@code maxWait} for its outcome.
      *
-     * <p>If the command was definitely not appended within {@code requestTimeout}, for instance because there was no
-     * leader, the session withdraws it, and the future fails with the reason of the last attempt. Otherwise it fails
-     * with {@link UndecidedException}, and the session keeps sending the command. {@link #ask} for the outcome later:
-     * the exception's handle is enough, also in another process.
+     * <p>If the command was definitely not appended within {@code requestTimeout} or {@code maxWait}, for instance
+     * because there was no leader, the session withdraws it, and the future fails with the reason of the last attempt.
+     * If it may have been appended, but has no outcome after {@code maxWait}, the future fails with
+     * {@link UndecidedException}, and the session keeps sending the command. {@link #ask} for the outcome later: the
+     * exception's handle is enough, also in another process.
      */
     public CompletableFuture<Bytes> propose(Bytes command, Duration maxWait) {
         return session.propose(command, 0, maxWait);

@@ -125,7 +125,8 @@ public final class Backups {
      */
     public static Snapshot restore(Path file, Path directory, Endpoint self, Progress progress) throws IOException {
         try {
-            ServerDirectory.openForImport(directory).close(); // if the file cannot be read, no server must start here
+            // Mark the import as unfinished first, so that no server starts here if the backup cannot be read.
+            ServerDirectory.openForImport(directory).close();
         } catch (BadInputException e) {
             throw new IOException(e.getMessage(), e);
         }

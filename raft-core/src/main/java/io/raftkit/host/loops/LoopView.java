@@ -82,7 +82,8 @@ final class LoopView implements GroupLoop {
     }
 
     /**
-     * Does nothing: a blocked task would stall all groups on the shared loop, and tasks never block in a simulation.
+     * Does nothing. Views are used only for loops that are supplied to the host, as in a simulation, where tasks never
+     * block.
      */
     @Override
     public void watch(Duration limit, LongSupplier progress, Consumer<@Nullable Throwable> onHeldUp) {}

@@ -138,8 +138,8 @@ public final class SnapshotSender {
      * Offers the latest snapshot to a follower, or repeats the offer. If the log does not continue from there, because
      * newer snapshots are corrupt or a recovery has begun a new cluster, a new snapshot is taken first.
      *
-     * @param silentNanos the time since the follower's last message. For one that is down, no snapshot is taken: a
-     *     state on disk would be written again each time the log has passed the last snapshot
+     * @param silentNanos the time since the follower's last message. After an election timeout, no snapshot is taken
+     *     for that follower; otherwise a state on disk would be copied again after each compaction of the log
      * @param firstIndex the first entry in the leader's log at the time of the offer
      * @param take takes a snapshot that contains the entry with the given index
      */
