@@ -370,7 +370,7 @@ public final class RaftNodeBuilder {
                 checkpointTimeout);
         ApplicationState application = ApplicationState.of(required(stateMachine, "stateMachine"));
         if (isNonBlocking && application.isOnDisk()) {
-            throw new IllegalStateException("a DurableStateMachine waits for its disk: leave out nonBlocking()");
+            throw new IllegalStateException("a DurableStateMachine blocks on disk I/O: leave out nonBlocking()");
         }
         LogStore logStore = required(log, "log");
         NodePorts ports = new NodePorts(

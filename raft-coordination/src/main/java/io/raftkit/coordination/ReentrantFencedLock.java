@@ -137,7 +137,7 @@ public final class ReentrantFencedLock implements Lock {
     /** Not supported. */
     @Override
     public Condition newCondition() {
-        throw new UnsupportedOperationException(name + " has no conditions");
+        throw new UnsupportedOperationException("the lock " + name + " does not support newCondition()");
     }
 
     /**

@@ -64,7 +64,7 @@ final class SharedBytes {
 
         @Override
         public void write(int value) {
-            throw new UnsupportedOperationException("a byte string is written in one piece");
+            throw new UnsupportedOperationException("internal error: expected a whole byte string, not a single byte");
         }
     }
 
@@ -93,7 +93,7 @@ final class SharedBytes {
 
         @Override
         public void write(byte value) {
-            throw new UnsupportedOperationException("a byte string is written in one piece");
+            throw new UnsupportedOperationException("internal error: expected a whole byte string, not a single byte");
         }
     }
 }

@@ -35,7 +35,10 @@ final class FailureDetector {
         this.countedAt = server.now();
     }
 
-    /** Called before each heartbeat, with the time at which it was due. */
+    /**
+     * Adds the planned wait to the silence of each unresponsive member, so that the leader's own delays do not count.
+     * Called before each heartbeat, with the time at which it was due.
+     */
     void count(long dueAt) {
         long planned = Math.max(0, dueAt - countedAt);
         // An implausibly long wait includes a pause of this process, after which a quiet leader was woken. Ignore it.

@@ -244,7 +244,8 @@ public sealed interface Message
     record FetchSnapshot(SnapshotId snapshot, long offset, int length) implements Message {
         public FetchSnapshot {
             if (length < 0 || offset < 0 || offset > snapshot.sizeBytes()) {
-                throw new IllegalArgumentException(length + " bytes at " + offset + " of " + snapshot.sizeBytes());
+                throw new IllegalArgumentException("cannot fetch " + length + " bytes at offset " + offset
+                        + " of a snapshot of " + snapshot.sizeBytes() + " bytes");
             }
         }
 

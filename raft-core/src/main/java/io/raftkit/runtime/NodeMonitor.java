@@ -137,7 +137,7 @@ public final class NodeMonitor {
         }
     }
 
-    /** See {@code RaftNode.newIncarnation}. */
+    /** The new storage identity of a member that restarted without its data while this node was the leader. */
     public Optional<Incarnation> newIncarnation(NodeId member) {
         return reporter.newIncarnation(member);
     }

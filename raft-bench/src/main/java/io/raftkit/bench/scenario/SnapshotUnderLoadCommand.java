@@ -186,7 +186,7 @@ public final class SnapshotUnderLoadCommand implements Callable<Integer> {
     private static Latencies writeUntil(LoadGenerator load, BooleanSupplier isDone) {
         Latencies latencies = load.run(Window.startingNow(0, TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS)), isDone);
         if (!isDone.getAsBoolean()) {
-            throw new IllegalStateException("the snapshot is still on its way after " + TIMEOUT_SECONDS + " s");
+            throw new IllegalStateException("the snapshot has not been completed after " + TIMEOUT_SECONDS + " s");
         }
         return latencies;
     }

@@ -108,7 +108,8 @@ final class History {
         LogId base = entries.report().shape().base();
         if (base.index() == 0) {
             if (cut.lastKept().isEmpty()) {
-                throw new BadInputException(data + " can go back to entry 1 at most");
+                throw new BadInputException(
+                        data + " cannot be recovered to a point before entry 1: choose a later point");
             }
             return Optional.empty();
         }

@@ -41,7 +41,7 @@ final class LogState {
 
     SnapshotMetadata metadata() {
         return replay.metadata()
-                .orElseThrow(() -> new IllegalStateException("the constructor has read a configuration"));
+                .orElseThrow(() -> new IllegalStateException("internal error: the replayed log has no configuration"));
     }
 
     /** Whether this log alone proves that its entries are committed: its server is the only voter. */

@@ -79,7 +79,8 @@ final class PositionOnly implements DurableStateMachine, Verifiable, AutoCloseab
     }
 
     private static UnsupportedOperationException unsupported() {
-        return new UnsupportedOperationException("a recovery only reads the position of a state");
+        return new UnsupportedOperationException(
+                "internal error: this state was opened only to read its last applied index");
     }
 
     @Override

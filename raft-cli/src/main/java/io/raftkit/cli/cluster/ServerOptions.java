@@ -213,8 +213,9 @@ public class ServerOptions {
                 .orElse("");
         String allowed = clients == null ? "[ -~]+" : "[^\\p{Cc}\uFFFD]+"; // an HTTP header is ASCII
         if (content.length > MAX_TOKEN_FILE_BYTES || !token.matches(allowed)) {
-            throw new IOException("--token-file " + tokenFile + " must begin with a line of printable characters,"
-                    + " for instance the output of 'openssl rand -hex 32'");
+            throw new IOException("--token-file " + tokenFile + " must begin with a line of printable characters"
+                    + " (ASCII for HTTP), for instance the output of 'openssl rand -hex 32', and must not exceed "
+                    + MAX_TOKEN_FILE_BYTES + " bytes");
         }
         return token;
     }

@@ -164,7 +164,7 @@ public final class Balancer {
         if (wanted.containsKey(server) || !backoff.tryAttempt(now)) {
             return false;
         }
-        missedAt.put(server.id(), now); // the backoff time does not add to the attempt budget
+        missedAt.put(server.id(), now); // keeps this search short: its attempts grow with the time since a miss
         return true;
     }
 

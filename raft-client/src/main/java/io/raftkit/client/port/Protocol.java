@@ -111,7 +111,7 @@ sealed interface Protocol {
 
         @Override
         public CompletableFuture<Bytes> serveHost(Frame request, String token) {
-            throw new IllegalStateException("no frame of protocol 1 is for the host");
+            throw new IllegalStateException("internal error: client protocol 1 does not support requests to a host");
         }
 
         @Override

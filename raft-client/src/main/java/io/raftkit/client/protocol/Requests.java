@@ -13,7 +13,7 @@ import java.util.Optional;
  * frame, so new operations share a kind, and the first word of the text tells them apart. The rest is an argument.
  */
 public final class Requests {
-    /** The text of a {@link Kind#SNAPSHOT} that begins the backup {@code value}, and asks for its first piece. */
+    /** The text of a {@link Kind#SNAPSHOT} frame that requests a new backup, with the frame's value as its id. */
     public static final String BEGIN_BACKUP = "begin backup";
 
     /** The text of a {@link Kind#SNAPSHOT} that asks for the next piece of a backup. */

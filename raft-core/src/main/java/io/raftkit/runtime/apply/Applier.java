@@ -366,7 +366,8 @@ public final class Applier {
     SnapshotMetadata metadata() {
         Configuration configuration = state.configuration();
         if (configuration == null) {
-            throw new IllegalStateException(settings + " has applied " + lastApplied + " but no configuration");
+            throw new IllegalStateException(
+                    settings + " has applied entries up to " + lastApplied + ", but none of them was a configuration");
         }
         return new SnapshotMetadata(new LogId(lastTerm, lastApplied), configurationIndex, configuration, lastTimestamp);
     }

@@ -147,7 +147,8 @@ public final class ReplayGuard {
     }
 
     /**
-     * Decides whether to apply the next entries. If a {@link Fetch} fails, this is called again for the same entries.
+     * Decides whether to apply the next entries. If the decision is to fetch another member's snapshot instead
+     * ({@link Fetch}) and that fails, this is called again for the same entries.
      *
      * @param levels the feature level and application version that are active at the first entry
      */

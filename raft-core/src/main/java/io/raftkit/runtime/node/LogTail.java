@@ -95,7 +95,8 @@ final class LogTail {
         for (long index = after + 1; index <= last; index++) {
             LogEntry entry = ring[slot(index)];
             if (entry == null) {
-                throw new IllegalStateException("no entry " + index + " in the tail from " + firstIndex);
+                throw new IllegalStateException("internal error: entry " + index
+                        + " is missing from the cache of recent entries, which begins at " + firstIndex);
             }
             size += entry.sizeBytes();
             if (size > limit && !entries.isEmpty()) {

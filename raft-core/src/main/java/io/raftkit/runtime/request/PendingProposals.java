@@ -470,7 +470,8 @@ public final class PendingProposals {
                         + " they support them, or their configuration is being changed. A new cluster needs its first"
                         + " leader for that. Otherwise connect every member, and upgrade those without sessions");
             case CONFLICT, INVALID, UNREACHABLE, APPLIED ->
-                throw new IllegalArgumentException("no command fails with " + outcome);
+                throw new IllegalArgumentException(
+                        "internal error: unexpected outcome of a failed proposal: " + outcome);
         };
     }
 

@@ -306,7 +306,7 @@ public final class SnapshotSender {
 
     /**
      * Sends a piece of a snapshot to another node, or with a length of 0, confirms that this node has the snapshot.
-     * Sends nothing if it lacks the snapshot or is outvoted.
+     * Sends nothing if it lacks the snapshot, or if its state is known to differ from the majority's.
      */
     public void onRequest(NodeId from, Message.FetchSnapshot request) {
         if (condition.now().canSendSnapshot()) {

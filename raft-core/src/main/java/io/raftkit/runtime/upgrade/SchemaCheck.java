@@ -44,7 +44,12 @@ public final class SchemaCheck {
         this.rollout = rollout;
     }
 
-    /** Compares with the active schemas at the end of the log, whose last configuration is {@code latest}. */
+    /**
+     * Throws if this application's schemas conflict with those that are active at the end of the log, or cannot read
+     * the snapshot. Otherwise starts the rollout.
+     *
+     * @param latest the last configuration in the log
+     */
     public void run(StartingPoint start, Configuration latest) {
         if (!schemas.areKnown() || !start.hasState() || latest.levels().features() < Levels.SHAPES) {
             rollout.start(Declarations.NONE, latest);

@@ -58,7 +58,7 @@ public final class StateType<S> implements DescribedState {
     /** Not supported: a state is streamed, and {@link #write} detects data loss while writing. */
     @Override
     public Optional<Change> lossAt(Bytes value, Bytes shapeOfReader) {
-        throw new UnsupportedOperationException("only commands are checked for losses");
+        throw new UnsupportedOperationException("lossAt is supported for commands, not for a state");
     }
 
     public S initial() {

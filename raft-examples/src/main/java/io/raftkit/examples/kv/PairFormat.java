@@ -78,7 +78,8 @@ final class PairFormat {
             }
         }
         if (count < 0 || source.read() >= 0) {
-            throw new IOException("expected exactly " + count + " entries");
+            throw new IOException(
+                    "the key-value data is damaged: its length does not match its declared " + count + " entries");
         }
     }
 
@@ -86,7 +87,7 @@ final class PairFormat {
         // readNBytes allocates only for bytes that it reads, so a damaged length cannot exhaust the heap.
         byte[] bytes = source.readNBytes(Math.max(0, length));
         if (bytes.length != length) {
-            throw new IOException("unexpected end of the pairs");
+            throw new IOException("the key-value data is damaged: it ends inside a key or value");
         }
         return bytes;
     }

@@ -129,8 +129,8 @@ final class ClusterEndpoint {
     }
 
     /**
-     * Runs the action {@code revoke}, {@code transfer}, {@code remove} or {@code confirm}, and returns when it is
-     * complete.
+     * Runs an action on {@code target} and waits for it: {@code revoke} a lock, {@code transfer} leadership to a
+     * member, {@code remove} a member, or {@code confirm} an application version.
      */
     @WriteOperation
     public Map<String, Object> change(@Selector String action, String target) throws InterruptedException {

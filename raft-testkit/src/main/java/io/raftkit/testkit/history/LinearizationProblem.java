@@ -111,7 +111,7 @@ final class LinearizationProblem {
         return after.length == 0 ? -1 : after[i];
     }
 
-    /** The number of optional operations. */
+    /** The number of operations that a valid order may leave out, such as writes with an unknown outcome. */
     int optionalSize() {
         return optional.size();
     }

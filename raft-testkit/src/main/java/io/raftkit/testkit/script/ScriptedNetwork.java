@@ -30,7 +30,7 @@ final class ScriptedNetwork {
         static List<Link> parse(List<String> words, Function<String, NodeId> ids) {
             int sign = Math.max(words.indexOf(">"), words.indexOf("|"));
             if (sign < 0) {
-                throw new IllegalArgumentException("expected > or | in " + words);
+                throw new IllegalArgumentException("expected > or | between the servers in " + words);
             }
             List<Link> links = new ArrayList<>();
             for (NodeId one : words.subList(0, sign).stream().map(ids).toList()) {

@@ -48,7 +48,7 @@ final class AeronMember implements Member {
 
     @Override
     public void read(long key, Completion completion) {
-        completion.done(new UnsupportedOperationException("Aeron Cluster has no reads"));
+        completion.done(new UnsupportedOperationException("this benchmark cannot measure reads of Aeron Cluster"));
     }
 
     @Override

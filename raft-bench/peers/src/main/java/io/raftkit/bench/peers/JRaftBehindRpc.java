@@ -123,7 +123,7 @@ public final class JRaftBehindRpc extends JRaftLibrary implements RemoteLibrary 
 
         @Override
         public void read(long key, Completion completion) {
-            throw new UnsupportedOperationException("jraft-rpc has no reads");
+            throw new UnsupportedOperationException("this benchmark cannot measure reads of jraft-rpc");
         }
 
         @Override

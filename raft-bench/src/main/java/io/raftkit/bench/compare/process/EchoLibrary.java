@@ -89,7 +89,7 @@ public final class EchoLibrary implements RemoteLibrary {
 
         @Override
         public void read(long key, Completion completion) {
-            throw new UnsupportedOperationException("echo has no reads");
+            throw new UnsupportedOperationException("this benchmark cannot measure reads of echo");
         }
 
         @Override

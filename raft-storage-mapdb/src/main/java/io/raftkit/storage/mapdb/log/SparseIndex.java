@@ -49,7 +49,7 @@ final class SparseIndex {
         }
     }
 
-    /** Adds the next entry. Between its record and the one before are only ends and headers of batches. */
+    /** Adds the next entry. Only batch trailers and headers may lie between its record and the previous one. */
     void add(int offset, int length) {
         int end = offset + length;
         if (used > 0 && !isLastCut && end - runs[used - FIELDS + OFFSET] <= RUN_BYTES) {

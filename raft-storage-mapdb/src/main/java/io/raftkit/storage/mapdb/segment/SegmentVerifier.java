@@ -60,7 +60,10 @@ public final class SegmentVerifier extends DamageRecord {
         try {
             keepAside(List.of(retired.path()));
         } catch (IOException e) { // not fatal: a snapshot or the state on disk covers the entries
-            LOG.warn("{} is damaged and compacted, and cannot be set aside: {}", retired.path(), e.getMessage());
+            LOG.warn(
+                    "cannot keep the damaged segment {} for inspection; its entries are no longer needed: {}",
+                    retired.path(),
+                    e.getMessage());
         }
         repaired();
         damaged.forEach(other -> report(other.path() + " is damaged"));

@@ -204,11 +204,11 @@ public final class ClientProcess implements RaftAccess, SessionLink, VirtualTime
 
     @Override
     public CompletableFuture<Applied> read(Bytes query, Consistency consistency) {
-        throw new UnsupportedOperationException("this process only has sessions");
+        throw new UnsupportedOperationException("this simulated client supports only session requests");
     }
 
     @Override
     public CompletableFuture<List<Published>> events(long index) {
-        throw new UnsupportedOperationException("this process only has sessions");
+        throw new UnsupportedOperationException("this simulated client supports only session requests");
     }
 }

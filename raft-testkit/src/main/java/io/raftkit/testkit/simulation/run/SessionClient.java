@@ -173,7 +173,9 @@ final class SessionClient {
                 var unused = prepared.propose();
                 yield decided(Session.ask(process, handle, callTimeout));
             }
-            default -> CompletableFuture.failedFuture(new UnreachableException("its handle is never sent"));
+            default ->
+                CompletableFuture.failedFuture(
+                        new UnreachableException("the simulated client deliberately never sent this command"));
         };
     }
 

@@ -103,7 +103,7 @@ public record Sample(
         return new Version(
                 version,
                 directory -> {
-                    throw new IllegalStateException("a sample has no state machine");
+                    throw new IllegalStateException("a recorded sample can only act as a client, not as a server");
                 },
                 random -> effects.get(random.nextInt(effects.size())).command(),
                 random -> answers.get(random.nextInt(answers.size())).query());

@@ -96,7 +96,7 @@ final class Server {
             try {
                 closeable.close();
             } catch (Exception e) {
-                throw new IllegalStateException("the state of " + this + " cannot be closed", e);
+                throw new IllegalStateException("closing the state machine of " + this + " failed", e);
             }
         }
     }
