@@ -2,7 +2,9 @@ package io.raftkit.system.swarm;
 
 import io.raftkit.RaftNode;
 import io.raftkit.model.Risk;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** What the {@link Operator} does when replicas are reported to differ: "Replicas differ" in OPERATIONS.md. */
@@ -11,6 +13,9 @@ final class DivergenceRepair {
     private static final int ROUNDS_UNTIL_COMPARED = 24;
 
     private final Swarm swarm;
+
+    /** The nodes that are being rebuilt from a state that the operator has chosen. */
+    private final Set<RaftNode> rebuilding = new HashSet<>();
 
     /** When faults or incomparable states have last kept an alarm from ending. */
     private long undecidableAt;
@@ -139,9 +144,18 @@ final class DivergenceRepair {
         }
     }
 
+    /** Whether writes must stay paused, because they could get the source of a rebuild outvoted again. */
+    boolean isRebuilding(Group group) {
+        return swarm.members(group).stream()
+                .flatMap(member -> member.node().stream())
+                .anyMatch(rebuilding::contains);
+    }
+
     /** A rebuild that fails advises a snapshot at its source. */
     private CompletableFuture<Long> rebuildFrom(Replica source, RaftNode wrong) {
+        rebuilding.add(wrong);
         return wrong.rebuildState(source.id()).whenComplete((index, failure) -> {
+            rebuilding.remove(wrong);
             if (failure == null) {
                 swarm.coverage.add(FeatureKind.DIVERGENCE);
             } else if (failure.toString().contains("raftkit snapshot take")) {

@@ -120,6 +120,7 @@ final class Operator {
         List<Replica> members = swarm.members(group);
         return group.leader().isPresent()
                 && group.isSettled()
+                && !differences.isRebuilding(group)
                 && !members.isEmpty()
                 && members.size() == group.members().size()
                 && members.stream().allMatch(this::isHealthy);
