@@ -72,8 +72,8 @@ public sealed interface HostMessage extends Message {
      *
      * @param start a random number that is new at each start of the sender
      * @param sentAt nanoseconds since the sender's start; positive
-     * @param echo the {@code sentAt} of the receiver's last heartbeat, plus the time since that arrived; 0 if none has.
-     *     The receiver subtracts it from its clock, and gets the time of a round trip
+     * @param echo the {@code sentAt} of the receiver's last heartbeat, plus the time since that arrived; 0 if none has
+     *     arrived for an election timeout. The receiver subtracts it from its clock, and gets the time of a round trip
      * @param slowdown the factor by which the sender has lengthened its heartbeat intervals
      */
     record Beat(long start, long sentAt, long echo, int slowdown) implements HostMessage {}

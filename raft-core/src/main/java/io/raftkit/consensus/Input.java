@@ -90,8 +90,8 @@ public sealed interface Input {
     }
 
     /**
-     * The {@linkplain HostHeartbeats heartbeats} of a peer's host have stopped or resumed. If {@code peer} is this
-     * server, the input means that the disk of its own host hangs.
+     * The {@linkplain HostHeartbeats heartbeats} of a peer's host have stopped or resumed, or show that it no longer
+     * receives those of this host. If {@code peer} is this server, the input means that the disk of its own host hangs.
      */
     record HostChanged(NodeId peer) implements Input {
         @Override

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Exchanges one host-level heartbeat (a beat) with each other host in every heartbeat interval, in place of the
  * heartbeats of quiet groups (ADR 0047). The cost of a beat is independent of the number of groups: groups read the
- * time of the last beat when they need it, and get an event only when a host falls silent, restarts or returns.
- * Thread-safe; the rounds run on the raft loop.
+ * time of the last beat when they need it, and get an event only when a host falls silent, restarts, returns, or
+ * stops receiving the beats of this host. Thread-safe; the rounds run on the raft loop.
  */
 public final class HostWatch implements SharedTransport.Listener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HostWatch.class);
@@ -72,6 +72,9 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
 
         volatile int slowdown;
 
+        /** Whether the peer's last heartbeat showed that it receives the heartbeats of this host. */
+        volatile boolean isReached;
+
         /** Whether a connection has closed since the peer's last heartbeat. */
         volatile boolean isDisconnected;
 
@@ -81,6 +84,7 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
         // The peer's start id as of the last round. A different id means that the peer has restarted.
         long knownStart;
         boolean isSilent;
+        boolean wasReached;
         boolean isAway = true;
         Iterator<Replica> toWake = Collections.emptyIterator();
 
@@ -133,6 +137,7 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
             peer.start = theirs.start();
             peer.offset = theirs.sentAt() - now;
             peer.roundTrip = theirs.echo() > 0 ? now - origin - theirs.echo() : 0; // may be < 0 after a restart
+            peer.isReached = theirs.echo() > 0;
             peer.slowdown = theirs.slowdown();
             peer.beatAt = now;
             peer.isDisconnected = false;
@@ -175,7 +180,7 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
     private HostMessage beat(NodeId to, long now) {
         Peer peer = peers.get(to);
         return new HostMessage.Beat(
-                start, now - origin, peer == null ? 0 : now + peer.offset, scaler.heartbeatFactor());
+                start, now - origin, peer == null || peer.isSilent ? 0 : now + peer.offset, scaler.heartbeatFactor());
     }
 
     /**
@@ -230,10 +235,13 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
             LOG.info("host {} receives heartbeats from {} again", self, host);
             peer.isSilent = false;
         }
-        if (peer.isAway) {
+        // In a one-way partition, the peer's heartbeats would keep followers quiet that cannot reach their leader.
+        boolean isReached = peer.isReached;
+        if (peer.isAway || (peer.wasReached && !isReached)) {
             peer.isAway = false;
             peer.toWake = replicas.values().iterator();
         }
+        peer.wasReached = isReached;
         for (int woken = 0;
                 woken < Math.max(1, WAKES_PER_ROUND / scaler.timeoutFactor()) && peer.toWake.hasNext();
                 woken++) {

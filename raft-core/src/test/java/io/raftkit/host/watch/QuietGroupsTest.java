@@ -235,6 +235,27 @@ class QuietGroupsTest {
     }
 
     @Test
+    void aFollowerThatCannotSendReportsItEvenIfTheLeadersHeartbeatsAreLost() {
+        String follower = followers.get(0);
+        RaftNode node = hosts.node(follower, "g0");
+        hosts.write("g0", "a"); // so that the next mark is far from overdue
+        cluster.awaitQuiet(ALL);
+        long term = node.status().term();
+
+        cluster.isLost = each -> each.from().equals(follower)
+                || (each.to().equals(follower) && !(each.message() instanceof HostMessage.Beat));
+        assertThat(cluster.millisUntil(() -> node.health().cause() != NodeHealth.Cause.NONE))
+                .isLessThan(4_000);
+        cluster.awaitQuiet(others(follower));
+
+        cluster.isLost = any -> false;
+        cluster.awaitQuiet(ALL);
+        assertThat(cluster.millisUntil(() -> node.health().cause() == NodeHealth.Cause.NONE))
+                .isLessThan(1_500);
+        assertThat(node.status().term()).isEqualTo(term);
+    }
+
+    @Test
     void aHostWhoseDiskHangsStopsBeatingAndLosesAlsoItsIdleLeaders() {
         CompletableFuture<Void> disk = new CompletableFuture<>();
         cluster.disks.put(leader, disk);
