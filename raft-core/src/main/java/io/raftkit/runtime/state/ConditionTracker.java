@@ -56,7 +56,7 @@ public final class ConditionTracker {
     }
 
     public ReplicaCondition now() {
-        return condition.get();
+        return Objects.requireNonNull(condition.get());
     }
 
     /** Changes the condition in memory only. */
