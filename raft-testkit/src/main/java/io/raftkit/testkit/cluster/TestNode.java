@@ -117,8 +117,7 @@ final class TestNode<S> {
 
     synchronized void requireRunningOrFailed() {
         if (running().isEmpty() && failure().isEmpty()) {
-            throw new IllegalStateException(
-                    "cannot wait for " + id + " to fail, because it does not run: restart it first");
+            throw new IllegalStateException(id + " does not run, so it cannot fail: restart it first");
         }
     }
 
