@@ -29,8 +29,8 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
     private static final Logger LOG = LoggerFactory.getLogger(HostWatch.class);
 
     /**
-     * How many groups are notified per heartbeat interval when a host returns; fewer under overload. When a host fails,
-     * all groups are notified at once.
+     * How many groups are notified per heartbeat interval when a host returns, or stops receiving the heartbeats of
+     * this one; fewer under overload. When a host fails, all groups are notified at once.
      */
     static final int WAKES_PER_ROUND = 100;
 

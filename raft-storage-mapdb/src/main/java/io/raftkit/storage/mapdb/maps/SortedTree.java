@@ -33,7 +33,7 @@ final class SortedTree {
      */
     private static final int MAX_LEAF_BYTES = 32 * LeafValues.MAX_INSIDE_BYTES;
 
-    /** The most sparse leaves whose ids are kept between two commits. For further ones, only a key range is kept. */
+    /** How many ids of sparse leaves are kept between two commits. For further leaves, only a key range is kept. */
     private static final int MAX_NOTED_LEAVES = 1 << 14;
 
     private final BTreeMap<Object, Object> map;

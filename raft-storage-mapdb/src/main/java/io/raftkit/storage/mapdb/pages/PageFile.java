@@ -243,7 +243,7 @@ final class PageFile implements Closeable {
         }
     }
 
-    /** The number of checksum blocks that the last sync has written. */
+    /** The total number of checksum blocks on disk, as of the last sync. */
     int blocksOnDisk() {
         return blocksOnDisk;
     }
