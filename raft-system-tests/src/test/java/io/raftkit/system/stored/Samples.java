@@ -48,6 +48,7 @@ final class Samples {
         }
         if (isAtLeast(version, "0.5.0")) {
             samples.put("converted", new ConvertedSample());
+            samples.put("checkpoint", new CheckpointSample());
         }
         return samples;
     }
