@@ -42,6 +42,7 @@ import org.slf4j.LoggerFactory;
  *   log/                      for a log of the group's own, with its LogBinding
  *   snapshots/
  *   state/                    for a state machine on disk
+ *   .raft-checkpoint          see LocalCheckpoint
  *   first-members             see FirstMembers
  * set-aside/NAME-INCARNATION/ see ClosedReplica.copyAside
  * </pre>
@@ -239,7 +240,7 @@ public final class HostDirectory implements RiskSource {
         }
     }
 
-    private Path of(GroupId group, Incarnation incarnation) {
+    Path of(GroupId group, Incarnation incarnation) {
         return groups.resolve(group + "-" + incarnation);
     }
 

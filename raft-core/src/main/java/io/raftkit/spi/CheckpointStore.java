@@ -9,8 +9,8 @@ import java.util.Optional;
  * version of the application starts. The checkpoint is not a snapshot, and no method of {@code SnapshotStore} shows or
  * deletes it. The node, not the store, verifies the checkpoint's checksum and owner.
  *
- * <p>The shipped stores implement this; a wrapper should implement it by delegating. With any other store, a stop saves
- * nothing.
+ * <p>The shipped stores implement this; a wrapper should implement it by delegating. With any other durable store, a
+ * server or host keeps the checkpoint in its directory, and a node without a directory saves none.
  */
 public interface CheckpointStore {
     /**

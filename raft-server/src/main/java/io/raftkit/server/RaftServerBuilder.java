@@ -172,7 +172,10 @@ public final class RaftServerBuilder {
         return with(Settings.LOG, value);
     }
 
-    /** Replaces the default snapshot store, which keeps its files in the subdirectory {@code snapshots}. */
+    /**
+     * Replaces the default snapshot store, which keeps its files in the subdirectory {@code snapshots}. Unless the
+     * store is a {@link io.raftkit.spi.CheckpointStore}, a clean stop still saves the state in the server's directory.
+     */
     public RaftServerBuilder snapshots(SnapshotStore value) {
         return with(Settings.SNAPSHOTS, value);
     }

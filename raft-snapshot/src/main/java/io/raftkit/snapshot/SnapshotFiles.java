@@ -1,21 +1,15 @@
 package io.raftkit.snapshot;
 
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
-import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
-import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
-import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.raftkit.damage.CheckpointFile;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.LogId;
 import io.raftkit.spi.DirectoryLock;
 import io.raftkit.spi.DurableFiles;
-import io.raftkit.spi.PrivateFiles;
-import io.raftkit.spi.StateMachine.Capture;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -114,32 +108,8 @@ final class SnapshotFiles {
         }
     }
 
-    void writeCheckpoint(Capture content) throws IOException {
-        prepare();
-        Path temporary = directory.resolve(CHECKPOINT + ".tmp");
-        try {
-            try (FileChannel channel = PrivateFiles.open(temporary, CREATE, TRUNCATE_EXISTING, WRITE)) {
-                content.writeTo(Channels.newOutputStream(channel));
-                channel.force(true);
-            }
-            Files.move(temporary, directory.resolve(CHECKPOINT), ATOMIC_MOVE);
-            sync();
-        } finally {
-            Files.deleteIfExists(temporary);
-        }
-    }
-
-    Optional<InputStream> openCheckpoint() throws IOException {
-        Path file = directory.resolve(CHECKPOINT);
-        return Files.notExists(file) ? Optional.empty() : Optional.of(Files.newInputStream(file));
-    }
-
-    void deleteCheckpoint() throws IOException {
-        Files.deleteIfExists(directory.resolve(CHECKPOINT));
-    }
-
-    void setCheckpointAside() throws IOException {
-        Files.move(directory.resolve(CHECKPOINT), directory.resolve(CHECKPOINT + ".unreadable"), ATOMIC_MOVE);
+    CheckpointFile checkpoint() {
+        return new CheckpointFile(directory, CHECKPOINT);
     }
 
     /** Locks the directory, which must exist. */

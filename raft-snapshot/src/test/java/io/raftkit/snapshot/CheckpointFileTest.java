@@ -3,6 +3,8 @@ package io.raftkit.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkit.model.GroupId;
+import io.raftkit.model.NodeId;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -31,6 +33,21 @@ class CheckpointFileTest {
             assertThat(store.list()).isEmpty();
             store.deleteCheckpoint();
             assertThat(directory).isEmptyDirectory();
+        }
+    }
+
+    @Test
+    void startDeletesAnUnfinishedCheckpoint(@TempDir Path directory) throws IOException {
+        Path unfinished = Files.writeString(directory.resolve("checkpoint.tmp"), "half");
+        try (FileSnapshotStore store = FileSnapshotStore.open(directory)) {
+            assertThat(store.list()).isEmpty();
+            assertThat(unfinished)
+                    .as("a tool may read beside a stopping server")
+                    .exists();
+
+            store.claim(GroupId.DEFAULT, NodeId.of("n1"));
+
+            assertThat(unfinished).doesNotExist();
         }
     }
 

@@ -11,10 +11,12 @@ import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
+import io.raftkit.spi.CheckpointStore;
 import io.raftkit.spi.DirectoryLock;
 import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.PrivateFiles;
 import io.raftkit.spi.SnapshotStore;
+import io.raftkit.spi.StateMachine.Capture;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -49,14 +51,16 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p>Each attempt has a new number N, so a file that is being read is never replaced. An interrupted transfer from
- * another node starts again from zero.
+ * another node starts again from zero. The checkpoint is one more file, which a rename replaces.
  */
-public final class FileSnapshots implements SnapshotStore {
+public final class FileSnapshots implements SnapshotStore, CheckpointStore {
     private static final Logger LOG = LoggerFactory.getLogger(FileSnapshots.class);
     private static final int KEPT = 2;
     private static final int INCARNATION_BYTES = 16;
 
     private final Path directory;
+    private final Path checkpoint;
+    private final Path unfinishedCheckpoint;
 
     /** The committed snapshots, the highest index first. */
     private final List<Stored> committed = new ArrayList<>();
@@ -87,6 +91,8 @@ public final class FileSnapshots implements SnapshotStore {
     /** A store in {@code directory}, which is created if necessary. */
     public FileSnapshots(Path directory) {
         this.directory = directory;
+        this.checkpoint = directory.resolve("checkpoint");
+        this.unfinishedCheckpoint = directory.resolve("checkpoint.tmp");
     }
 
     @Override
@@ -100,6 +106,7 @@ public final class FileSnapshots implements SnapshotStore {
                     + " its own directory");
         }
         DurableFiles.write(owner, self);
+        Files.deleteIfExists(unfinishedCheckpoint);
         for (long number : numbers()) {
             lastNumber = number;
             if (Files.exists(description(number))) {
@@ -181,7 +188,32 @@ public final class FileSnapshots implements SnapshotStore {
         DurableFiles.write(directory.resolve("note"), note);
     }
 
-    private void requireLock() throws IOException {
+    /** Not synchronized, so that a node that gives up on a slow checkpoint can close the store. */
+    @Override
+    public void saveCheckpoint(Capture content) throws IOException {
+        try {
+            try (FileChannel channel = PrivateFiles.open(unfinishedCheckpoint, CREATE_NEW, WRITE)) {
+                content.writeTo(Channels.newOutputStream(channel));
+                channel.force(true);
+            }
+            requireLock();
+            DurableFiles.rename(unfinishedCheckpoint, checkpoint);
+        } finally {
+            Files.deleteIfExists(unfinishedCheckpoint);
+        }
+    }
+
+    @Override
+    public Optional<InputStream> openCheckpoint() throws IOException {
+        return Files.notExists(checkpoint) ? Optional.empty() : Optional.of(Files.newInputStream(checkpoint));
+    }
+
+    @Override
+    public void deleteCheckpoint() throws IOException {
+        DurableFiles.delete(checkpoint);
+    }
+
+    private synchronized void requireLock() throws IOException {
         if (lock == null) {
             throw new IOException("the store in " + directory + " is not open");
         }

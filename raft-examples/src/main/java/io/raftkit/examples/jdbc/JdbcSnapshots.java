@@ -8,8 +8,10 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.Risk;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
+import io.raftkit.spi.CheckpointStore;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.SnapshotStore;
+import io.raftkit.spi.StateMachine.Capture;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -37,16 +39,20 @@ import org.slf4j.LoggerFactory;
  *   raft_snapshot         {@link Snapshot#encode} and the node's incarnation, inserted after the last piece:
  *                         this commits the snapshot
  *   raft_snapshot_note    the marker that the node's state has diverged, if any ({@link #saveNote})
+ *   raft_snapshot_checkpoint
+ *                         the checkpoint in pieces; an empty piece at byte -1, inserted last, commits it
  * </pre>
  *
  * <p>Each statement is a transaction of its own, so writers and readers can share a connection. Each attempt has a new
  * id, so a piece that is being read is never replaced. An interrupted transfer from another node starts again from
  * zero. A lost connection is replaced, see {@link Sql}; it fails at most the call that was committing.
  */
-public final class JdbcSnapshots implements SnapshotStore, RiskSource {
+public final class JdbcSnapshots implements SnapshotStore, CheckpointStore, RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger(JdbcSnapshots.class);
     private static final int KEPT = 2;
     private static final int PIECE_BYTES = 1 << 20;
+    private static final String SNAPSHOT_PIECES = "raft_snapshot_piece";
+    private static final String CHECKPOINT_PIECES = "raft_snapshot_checkpoint";
 
     private final Database database;
     private final Sql sql;
@@ -73,15 +79,18 @@ public final class JdbcSnapshots implements SnapshotStore, RiskSource {
                     id BIGINT PRIMARY KEY,
                     description %s NOT NULL,
                     incarnation VARCHAR(36) NOT NULL)""".formatted(database.bytesType()));
-        sql.updateAndCommit("""
-                CREATE TABLE IF NOT EXISTS raft_snapshot_piece (
-                    id BIGINT NOT NULL,
-                    first_byte BIGINT NOT NULL,
-                    content %s NOT NULL,
-                    PRIMARY KEY (id, first_byte))""".formatted(database.bytesType()));
+        for (String table : List.of(SNAPSHOT_PIECES, CHECKPOINT_PIECES)) {
+            sql.updateAndCommit("""
+                    CREATE TABLE IF NOT EXISTS %s (
+                        id BIGINT NOT NULL,
+                        first_byte BIGINT NOT NULL,
+                        content %s NOT NULL,
+                        PRIMARY KEY (id, first_byte))""".formatted(table, database.bytesType()));
+        }
         sql.updateAndCommit(
                 "CREATE TABLE IF NOT EXISTS raft_snapshot_note (content " + database.bytesType() + " NOT NULL)");
         lastId = ids().stream().max(Long::compare).orElse(0L);
+        deleteUnusedCheckpoints();
     }
 
     @Override
@@ -113,7 +122,8 @@ public final class JdbcSnapshots implements SnapshotStore, RiskSource {
 
     @Override
     public InputStream open(Snapshot snapshot) throws IOException {
-        return SnapshotStore.verified(snapshot, new PieceInput(find(snapshot).id()));
+        return SnapshotStore.verified(
+                snapshot, new PieceInput(SNAPSHOT_PIECES, find(snapshot).id()));
     }
 
     @Override
@@ -139,6 +149,40 @@ public final class JdbcSnapshots implements SnapshotStore, RiskSource {
         if (sql.updateAndCommit("UPDATE raft_snapshot_note SET content = ?", content) == 0) {
             sql.updateAndCommit("INSERT INTO raft_snapshot_note VALUES (?)", content);
         }
+    }
+
+    /** Not synchronized, so that a node that gives up on a slow checkpoint can close the store. */
+    @Override
+    public void saveCheckpoint(Capture content) throws IOException {
+        deleteUnusedCheckpoints();
+        long id = checkpointId().orElse(0L) + 1;
+        PieceOutput output = new PieceOutput(CHECKPOINT_PIECES, id);
+        content.writeTo(output);
+        output.insertPiece();
+        sql.updateAndCommit("INSERT INTO raft_snapshot_checkpoint VALUES (?, -1, ?)", id, new byte[0]);
+        deleteUnusedCheckpoints();
+    }
+
+    @Override
+    public Optional<InputStream> openCheckpoint() throws IOException {
+        return checkpointId().map(id -> new PieceInput(CHECKPOINT_PIECES, id));
+    }
+
+    @Override
+    public void deleteCheckpoint() throws IOException {
+        sql.updateAndCommit("DELETE FROM raft_snapshot_checkpoint");
+    }
+
+    private Optional<Long> checkpointId() throws IOException {
+        String committed = "SELECT id FROM raft_snapshot_checkpoint WHERE first_byte = -1";
+        return sql.list(committed, row -> row.getLong(1)).stream().max(Long::compare);
+    }
+
+    /** Deletes the rows of replaced and unfinished checkpoints. */
+    private void deleteUnusedCheckpoints() throws IOException {
+        sql.updateAndCommit(
+                "DELETE FROM raft_snapshot_checkpoint WHERE id <> ?",
+                checkpointId().orElse(0L));
     }
 
     /**
@@ -234,7 +278,7 @@ public final class JdbcSnapshots implements SnapshotStore, RiskSource {
         Attempt(long id, SnapshotMetadata metadata) {
             this.id = id;
             this.metadata = metadata;
-            this.output = new PieceOutput(id);
+            this.output = new PieceOutput(SNAPSHOT_PIECES, id);
         }
 
         @Override
@@ -256,14 +300,16 @@ public final class JdbcSnapshots implements SnapshotStore, RiskSource {
         }
     }
 
-    /** Buffers a snapshot's state, and inserts a row for every {@link #PIECE_BYTES} bytes. */
+    /** Buffers a state, and inserts a row for every {@link #PIECE_BYTES} bytes. */
     private final class PieceOutput extends OutputStream {
+        private final String table;
         private final long id;
         private final ByteArrayOutputStream piece = new ByteArrayOutputStream();
         private final CRC32C crc = new CRC32C();
         private long inserted;
 
-        PieceOutput(long id) {
+        PieceOutput(String table, long id) {
+            this.table = table;
             this.id = id;
         }
 
@@ -287,7 +333,7 @@ public final class JdbcSnapshots implements SnapshotStore, RiskSource {
         void insertPiece() throws IOException {
             byte[] content = piece.toByteArray();
             if (content.length > 0) {
-                sql.updateAndCommit("INSERT INTO raft_snapshot_piece VALUES (?, ?, ?)", id, inserted, content);
+                sql.updateAndCommit("INSERT INTO " + table + " VALUES (?, ?, ?)", id, inserted, content);
                 crc.update(content);
                 inserted += content.length;
                 piece.reset();
@@ -295,16 +341,15 @@ public final class JdbcSnapshots implements SnapshotStore, RiskSource {
         }
     }
 
-    /**
-     * Reads a snapshot's state row by row. Ends early if the snapshot is deleted, which {@link SnapshotStore#verified}
-     * reports.
-     */
+    /** Reads a state row by row. Ends early if the rows are deleted, which the state's checksum reveals. */
     private final class PieceInput extends InputStream {
+        private final String table;
         private final long id;
         private InputStream piece = InputStream.nullInputStream();
         private long fetched;
 
-        PieceInput(long id) {
+        PieceInput(String table, long id) {
+            this.table = table;
             this.id = id;
         }
 
@@ -320,7 +365,7 @@ public final class JdbcSnapshots implements SnapshotStore, RiskSource {
 
         private InputStream currentPiece() throws IOException {
             if (piece.available() == 0) {
-                String next = "SELECT content FROM raft_snapshot_piece WHERE id = ? AND first_byte = ?";
+                String next = "SELECT content FROM " + table + " WHERE id = ? AND first_byte = ?";
                 for (byte[] content : sql.list(next, row -> row.getBytes("content"), id, fetched)) {
                     piece = new ByteArrayInputStream(content);
                     fetched += content.length;

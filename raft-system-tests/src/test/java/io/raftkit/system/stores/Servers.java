@@ -33,6 +33,10 @@ final class Servers implements AutoCloseable {
         return root.resolve("n" + server);
     }
 
+    String member(int server) {
+        return members.get(server);
+    }
+
     RaftServerBuilder builder(int server) {
         return RaftServer.builder()
                 .id("n" + server)

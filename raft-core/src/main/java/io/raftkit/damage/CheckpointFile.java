@@ -1,0 +1,73 @@
+package io.raftkit.damage;
+
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import io.raftkit.spi.CheckpointStore;
+import io.raftkit.spi.DurableFiles;
+import io.raftkit.spi.PrivateFiles;
+import io.raftkit.spi.StateMachine.Capture;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps a checkpoint in one file. Creates nothing, not even the directory, until a checkpoint is saved. */
+public record CheckpointFile(Path directory, String name) implements CheckpointStore {
+    private static final Logger LOG = LoggerFactory.getLogger(CheckpointFile.class);
+
+    public Path path() {
+        return directory.resolve(name);
+    }
+
+    private Path temporary() {
+        return directory.resolve(name + ".tmp");
+    }
+
+    /** Deletes the file that a process leaves if it is killed during a save. A failure does not prevent the start. */
+    public void deleteUnfinished() {
+        try {
+            if (Files.exists(temporary())) {
+                Files.deleteIfExists(temporary());
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot delete the unfinished checkpoint {}: {}", temporary(), e.toString());
+        }
+    }
+
+    @Override
+    public void saveCheckpoint(Capture content) throws IOException {
+        DurableFiles.createDirectories(directory);
+        try {
+            try (FileChannel channel = PrivateFiles.open(temporary(), CREATE, TRUNCATE_EXISTING, WRITE)) {
+                content.writeTo(Channels.newOutputStream(channel));
+                channel.force(true);
+            }
+            DurableFiles.rename(temporary(), path());
+        } finally {
+            Files.deleteIfExists(temporary());
+        }
+    }
+
+    @Override
+    public Optional<InputStream> openCheckpoint() throws IOException {
+        return Files.notExists(path()) ? Optional.empty() : Optional.of(Files.newInputStream(path()));
+    }
+
+    @Override
+    public void deleteCheckpoint() throws IOException {
+        Files.deleteIfExists(path());
+    }
+
+    @Override
+    public void setCheckpointAside() throws IOException {
+        Files.move(path(), directory.resolve(name + ".unreadable"), ATOMIC_MOVE);
+    }
+}
