@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
 final class FlightRecorder {
     private static final long SLOW_SYNC_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /** A runtime made with jlink may lack the module. The event classes cannot be loaded then. */
+    private static final boolean IS_AVAILABLE =
+            ModuleLayer.boot().findModule("jdk.jfr").isPresent();
+
     @Name("raftkit.Election")
     @Label("Election")
     @Category("RaftKit")
@@ -101,7 +105,7 @@ final class FlightRecorder {
 
     /** Records an election event, which lasts from the loss of a leader until the next leader is known. */
     void roleChanged(NodeStatus status) {
-        if (election == null && (status.leader() == null || status.term() > term)) {
+        if (IS_AVAILABLE && election == null && (status.leader() == null || status.term() > term)) {
             election = new Election();
             election.begin();
         }
@@ -117,7 +121,7 @@ final class FlightRecorder {
     }
 
     void synced(long nanos) {
-        if (nanos >= SLOW_SYNC_NANOS) {
+        if (IS_AVAILABLE && nanos >= SLOW_SYNC_NANOS) {
             SlowSync event = new SlowSync();
             event.node = node;
             event.taken = nanos;
@@ -126,6 +130,9 @@ final class FlightRecorder {
     }
 
     void heldUp(String by) {
+        if (!IS_AVAILABLE) {
+            return;
+        }
         HeldUp event = new HeldUp();
         event.node = node;
         event.group = group;
@@ -134,6 +141,9 @@ final class FlightRecorder {
     }
 
     void snapshot(String what, Snapshot snapshot) {
+        if (!IS_AVAILABLE) {
+            return;
+        }
         SnapshotEvent event = new SnapshotEvent();
         event.node = node;
         event.group = group;
