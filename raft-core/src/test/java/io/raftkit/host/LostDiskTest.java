@@ -50,8 +50,8 @@ class LostDiskTest {
         assertThat(empty.missing()).isEmpty();
         hosts.await("the loss", () -> node.health().cause() == Cause.LOST_DATA);
         assertThat(node.health().reason())
-                .contains("'raftkit recover --group a'")
-                .doesNotContain("empty directories"); // that would delete all other groups
+                .contains("OPERATIONS.md#there-is-no-leader")
+                .doesNotContain("recover", "remove", "empty directories", "snapshot");
         hosts.await("its return", () -> node.health().cause() == Cause.NONE);
         assertThat(hosts.read("n3", "a")).isEqualTo("x");
     }

@@ -267,7 +267,8 @@ class StoreCheckTest {
         for (int start = 0; start < 2; start++) {
             RaftNode node = own.start(own.snapshots, own.disk);
             cluster.pass(ELECTION_TIMEOUT);
-            assertThat(node.health().reason()).contains("has lost its data");
+            assertThat(node.health().reason())
+                    .contains("has lost its data", "snapshot store or state on disk still holds data of cluster");
             cluster.stop("n1");
         }
     }

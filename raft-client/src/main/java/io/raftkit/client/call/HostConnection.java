@@ -274,12 +274,17 @@ final class HostConnection {
     void ended(Remedy remedy, String reason) {
         boolean wasServing = hasGroups() || attached.values().stream().anyMatch(GroupAttachment::isOpen);
         boolean wasHost = hasGroups();
+        boolean isUnreachable = channel != null && channel.isUnreachable();
         channel = null;
         isLate = true;
         mayDialAt = System.nanoTime() + PAUSE.toNanos();
         client.addresses().lost(server);
         if (!client.isClosed() && wasServing) {
             client.log().info(client.balancer().describe(server) + ": " + reason);
+        } else if (!client.isClosed() && isUnreachable) {
+            if (client.log().warnIfLasting(toString(), reason)) {
+                client.log().info("waits for " + this + ": " + reason);
+            }
         } else if (!client.isClosed()) {
             client.log().warnOnce(toString(), reason);
         }

@@ -216,11 +216,13 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
         peer.knownStart = latestStart;
         if (due - peer.beatAt >= timeout * scaler.timeoutFactor()) {
             if (!peer.isSilent) {
-                LOG.warn(
-                        "host {} has received no heartbeat from {} for {} ms",
-                        self,
-                        host,
-                        (due - peer.beatAt) / 1_000_000);
+                // A host that stops closes its connections. The transport warns if it stays away.
+                if (peer.isDisconnected) {
+                    LOG.info("host {} has lost its connection with {}", self, host);
+                } else {
+                    long millis = (due - peer.beatAt) / 1_000_000;
+                    LOG.warn("host {} has received no heartbeat from {} for {} ms", self, host, millis);
+                }
                 peer.isSilent = true;
                 peer.isAway = true;
                 replicas.values().forEach(replica -> replica.hostChanged(host));

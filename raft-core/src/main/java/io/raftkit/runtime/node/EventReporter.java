@@ -100,6 +100,9 @@ public final class EventReporter implements RiskSource {
         if (status.role() != ServerRole.NEWCOMER) {
             return;
         }
+        if (status.lastIndex() > 0 && !RestoredMembers.areIn(status.configuration())) {
+            availability.oldDataFound(status.configuration().clusterId(), status.lastIndex());
+        }
         if (settings.joinAs() != null) {
             info(LOG, "{} joins the cluster through {}", settings, settings.others());
         } else if (RestoredMembers.areIn(status.configuration())) {
@@ -164,12 +167,13 @@ public final class EventReporter implements RiskSource {
     public void identityLost(Incarnation expected) {
         availability.identityLost();
         LOG.error(
-                "{} has an empty disk, but is a member of its cluster with incarnation {}: its data was lost. It"
+                "{} has an empty log, but is a member of its cluster with incarnation {}: its data was lost. It"
                         + " neither votes nor acknowledges entries until the leader has re-added it as a learner, a"
                         + " minute after it last heard from that incarnation. If the disk was only not mounted, stop"
-                        + " the node, and start it with the disk",
+                        + " the node, and start it with the disk{}",
                 settings,
-                expected);
+                expected,
+                availability.oldData());
         callListener(listener::identityLost);
     }
 

@@ -40,6 +40,7 @@ class ProgramsIT {
     private static final String EXAMPLES = "raft-examples/src/main/java/io/raftkit/examples/quickstart/";
     private static final Pattern ADDRESS = Pattern.compile("(host\\d)?:[78]\\d{3}");
     private static final Pattern SUM = Pattern.compile("the sum is (\\d+)\\R");
+    private static final Pattern READY = Pattern.compile("n\\d is ready");
 
     /** A person takes longer to open the next terminal than a request waits for a leader. */
     private static final Duration NEXT_TERMINAL =
@@ -59,6 +60,11 @@ class ProgramsIT {
                     text + " in " + output,
                     () -> !process.isAlive() || text.matcher(printed()).find());
             assertRuns();
+        }
+
+        void stop() {
+            process.destroy();
+            process.onExit().join();
         }
 
         String result() throws Exception {
@@ -121,6 +127,55 @@ class ProgramsIT {
         }
     }
 
+    /** Each node is restarted, so at least one of them stops as the leader. */
+    @Test
+    void counterStartsRestartsAndStopsWithoutAWarning() throws Exception {
+        Path readme = compile("readme", "CounterMain", example("CounterMain"));
+        List<String> ids = List.of("n1", "n2", "n3");
+        for (String id : ids) {
+            if (!terminals.isEmpty()) {
+                terminals.get(0).process().waitFor(10, TimeUnit.SECONDS);
+            }
+            start(readme, CLASS_PATH, "CounterMain", id);
+        }
+        for (Terminal each : terminals) {
+            each.await(SUM);
+            each.await(READY);
+        }
+        for (String id : ids) {
+            terminals.get(ids.indexOf(id)).stop();
+            Terminal again = start(readme, CLASS_PATH, "CounterMain", id);
+            again.await(SUM);
+            again.await(READY);
+        }
+        terminals.forEach(each -> each.process().destroy()); // together: a node that is left alone has reason to warn
+
+        for (Terminal each : terminals) {
+            each.process().waitFor();
+            assertThat(each.printed())
+                    .doesNotContain(" WARN ", " ERROR ", "Exception", "serves requests again")
+                    .containsOnlyOnce(" is ready")
+                    .containsPattern(" raftkit-n\\d-shutdown .* has stopped");
+        }
+    }
+
+    @Test
+    void serverNeedsNoFlightRecorder() throws Exception {
+        Terminal server = start(
+                compile("small", "CounterServer", example("CounterServer")),
+                CLASS_PATH,
+                "--limit-modules=java.se,jdk.unsupported",
+                "CounterServer",
+                "--id=n1",
+                "--members=n1=:" + LoopbackPorts.next(),
+                "--data=data",
+                "--http=:" + LoopbackPorts.next());
+        server.await(READY);
+        server.stop();
+
+        assertThat(server.printed()).doesNotContain("jfr", "\tat ");
+    }
+
     private static void assertCounts(Terminal... cluster) throws IOException {
         List<String> sums = new ArrayList<>();
         for (Terminal each : cluster) {
@@ -147,6 +202,16 @@ class ProgramsIT {
 
         assertThat(start(project, CLASS_PATH, "CounterClient", "n1=" + port).result())
                 .contains("the sum was 0 and is 42");
+    }
+
+    @Test
+    void clientDoesNotWarnOfTheFirstRefusedConnection() throws Exception {
+        Path project = compile("early", "CounterClient", example("CounterClient"));
+        Terminal client = start(project, CLASS_PATH, "CounterClient", "n1=:" + LoopbackPorts.next());
+
+        Eventually.holds("the client has tried", () -> client.printed().contains("n1"));
+
+        assertThat(client.printed()).contains("waits for").doesNotContain(" WARN ");
     }
 
     @Test

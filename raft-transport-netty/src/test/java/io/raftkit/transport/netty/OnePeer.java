@@ -46,6 +46,7 @@ abstract class OnePeer {
     final List<InetSocketAddress> addresses = new ArrayList<>();
     final Membership membership = Messages.membership(N1);
     boolean refuseToConnect;
+    private long now;
 
     /** Whether attempts fail before there is a socket: then the channel never reports that it is closed. */
     boolean hasNoSockets;
@@ -77,8 +78,8 @@ abstract class OnePeer {
     }
 
     Peer peer(String address, NettyOptions options) {
-        TransportContext context =
-                new TransportContext(options, new TransportLog("n1", warnings::add), () -> membership, new Receiver() {
+        TransportContext context = new TransportContext(
+                options, new TransportLog("n1", warnings::add, () -> now), () -> membership, new Receiver() {
                     @Override
                     public void receive(NodeId from, Envelope envelope) {}
 
@@ -170,6 +171,7 @@ abstract class OnePeer {
 
     void pass(long millis) {
         GlobalEventExecutor.INSTANCE.submit(() -> {}).syncUninterruptibly(); // reports attempts without a socket
+        now += TimeUnit.MILLISECONDS.toNanos(millis);
         loop.advanceTimeBy(millis, TimeUnit.MILLISECONDS);
         loop.runScheduledPendingTasks();
         loop.runPendingTasks();

@@ -16,10 +16,6 @@ class PeerDiallingTest extends OnePeer {
     void failedAttemptsAreRetriedWithExponentialBackoff() {
         refuseToConnect = true;
         peer.keepOpen(true);
-        assertThat(warnings)
-                .singleElement()
-                .asString()
-                .startsWith("n1: cannot talk to n2 at 127.0.0.1:7002: Connection refused");
         for (long limit = 50; limit < 5_000; limit *= 2) {
             int before = dialled.size();
             pass(Math.min(limit, 2_000) / 2 - 1);
@@ -27,7 +23,26 @@ class PeerDiallingTest extends OnePeer {
             pass(Math.min(limit, 2_000) / 2 + 2);
             assertThat(dialled).hasSize(before + 1);
         }
-        assertThat(warnings).hasSize(1);
+    }
+
+    @Test
+    void aRefusedConnectionIsAWarningAfterAMinuteOfEachOutage() {
+        for (int outage = 0; outage < 2; outage++) {
+            refuseToConnect = true;
+            dial();
+            pass(58_000);
+            assertThat(warnings).isEmpty();
+            pass(2_000);
+            pass(2_000);
+            assertThat(warnings)
+                    .singleElement()
+                    .asString()
+                    .startsWith("n1: cannot talk to n2 at 127.0.0.1:7002: Connection refused");
+            warnings.clear();
+            refuseToConnect = false;
+            connect();
+            last().close().syncUninterruptibly();
+        }
     }
 
     @Test
@@ -159,6 +174,8 @@ class PeerDiallingTest extends OnePeer {
         pass(2_000);
         pass(2_000);
         assertThat(addresses.stream().map(InetSocketAddress::getPort).limit(4)).containsExactly(7002, 7777, 7002, 7777);
+        pass(60_000);
+        pass(2_000);
         assertThat(warnings)
                 .as("one warning for each address")
                 .hasSize(2)

@@ -19,6 +19,8 @@ import io.netty.channel.uring.IoUringIoHandler;
 import io.netty.channel.uring.IoUringServerSocketChannel;
 import io.netty.channel.uring.IoUringSocketChannel;
 import java.net.NoRouteToHostException;
+import java.net.SocketException;
+import java.net.UnknownHostException;
 import java.nio.channels.NotYetConnectedException;
 import java.util.concurrent.ThreadFactory;
 import org.slf4j.Logger;
@@ -85,6 +87,14 @@ public record Sockets(
     public static Sockets nio(int loops, ThreadFactory threads) {
         return new Sockets(
                 "NIO", new NioEventLoopGroup(loops, threads), NioServerSocketChannel::new, NioSocketChannel::new);
+    }
+
+    /**
+     * Whether an attempt to connect has failed as it does while the server is not running. A container that is not
+     * running may also lack a route and a DNS name.
+     */
+    public static boolean isUnreachable(Throwable failure) {
+        return failure instanceof SocketException || failure instanceof UnknownHostException;
     }
 
     /** Normalizes an error message to NIO's wording. Native sockets prefix the system call, or give no message. */

@@ -27,6 +27,7 @@ public final class TransportLog implements RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger("io.raftkit.transport.netty.NettyTransport");
     private static final int MAX_PROBLEMS = 256;
     private static final long REMINDER_NANOS = TimeUnit.MINUTES.toNanos(10);
+    private static final long NORMAL_RESTART_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final String prefix;
     private final Consumer<String> warnings;
@@ -37,10 +38,10 @@ public final class TransportLog implements RiskSource {
 
     private record Reported(Risk risk, long at, long validNanos) {}
 
-    /** A logged problem. */
-    private record Problem(String reason, long loggedAt) {}
+    /** The reason and time of the last warning; or no reason, and the time when {@link #warnIfLasting} began to wait. */
+    private record Problem(@Nullable String reason, long at) {}
 
-    /** By subject, the reason and time of the last warning from {@link #warnOnce}. */
+    /** The problems by subject. */
     private final Map<String, Problem> problems = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1;
 
@@ -124,12 +125,30 @@ public final class TransportLog implements RiskSource {
         long now = nanoTime.getAsLong();
         synchronized (problems) {
             Problem last = problems.get(subject);
-            if (last != null && last.reason.equals(reason) && now - last.loggedAt < REMINDER_NANOS) {
+            if (last != null && reason.equals(last.reason) && now - last.at < REMINDER_NANOS) {
                 return;
             }
             problems.put(subject, new Problem(reason, now));
         }
         warn(subject + ": " + reason);
+    }
+
+    /**
+     * Like {@link #warnOnce}, for a problem that is normal while a server starts or restarts: it is logged at DEBUG
+     * until it has lasted for a minute. Returns whether the problem is new.
+     */
+    public boolean warnIfLasting(String subject, String reason) {
+        long now = nanoTime.getAsLong();
+        Problem known;
+        synchronized (problems) {
+            known = problems.putIfAbsent(subject, new Problem(null, now));
+        }
+        if (known == null) {
+            debug(subject + ": " + reason);
+        } else if (known.reason != null || now - known.at >= NORMAL_RESTART_NANOS) {
+            warnOnce(subject, reason);
+        }
+        return known == null;
     }
 
     /**
