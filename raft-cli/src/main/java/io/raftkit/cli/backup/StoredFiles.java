@@ -55,6 +55,12 @@ public final class StoredFiles {
         return Files.isDirectory(snapshots) ? SnapshotArchive.list(snapshots) : List.of();
     }
 
+    /** Whether the default snapshot store has left files here. On a host, it has no lock file. */
+    public boolean isOfDefaultStore() throws IOException {
+        return Files.exists(snapshots.resolve("snapshots.lock"))
+                || !newestFirst().isEmpty();
+    }
+
     /** Reads a whole snapshot. If that fails, later assessments count it as corrupt. */
     public Snapshot verify(Path file) throws IOException {
         try {

@@ -16,6 +16,7 @@ import io.raftkit.runtime.startup.LogBinding;
 import io.raftkit.runtime.startup.StoreDescription;
 import io.raftkit.server.setup.BadInputException;
 import io.raftkit.server.setup.ErrorText;
+import io.raftkit.server.setup.ExternalStateMarker;
 import io.raftkit.server.setup.ServerDirectory;
 import io.raftkit.storage.mapdb.LogInspection;
 import io.raftkit.storage.mapdb.LogReport;
@@ -92,17 +93,28 @@ final class StoredStates {
         verifySnapshots(files);
         Path state = directory.resolve("state");
         StoreDescription.State read = verifyState(state);
+        boolean hasDefaultStores =
+                (read != null || files.isOfDefaultStore()) && !new ExternalStateMarker(directory).exists();
         files.assess(read == null || log == null ? StoredFiles.unreadState(state) : read)
                 .findings()
                 .forEach((finding, description) -> {
                     switch (finding) {
                         case FOREIGN -> cannotStart(directory, description);
-                        case GAP -> cannotStart(directory, description + STORED_ELSEWHERE);
+                        case GAP -> gap(directory, description, hasDefaultStores);
                         case MOVED -> unverified.add(directory.resolve("snapshots") + ": " + description);
                         case DIVERGED -> unverified.add("the state was outvoted: " + description);
                         case CORRUPT -> {} // each corrupt file is listed already
                     }
                 });
+    }
+
+    private void gap(Path directory, String description, boolean hasDefaultStores) {
+        if (hasDefaultStores) {
+            cannotStart(directory, description + STORED_ELSEWHERE);
+        } else {
+            unverified.add("the log is compacted, and no snapshot or state in " + directory + " covers the removed"
+                    + " entries. The node cannot start unless its snapshots or state are stored elsewhere");
+        }
     }
 
     private void cannotStart(Path directory, String reason) {

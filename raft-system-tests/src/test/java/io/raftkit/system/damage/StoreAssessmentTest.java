@@ -47,7 +47,8 @@ class StoreAssessmentTest {
         CORRUPT_WITHOUT_SOURCE,
         DIVERGED,
         MOVED,
-        GAP
+        GAP,
+        ELSEWHERE
     }
 
     /** Writes two snapshots and a compacted log, and returns the index of the newer snapshot. */
@@ -83,7 +84,12 @@ class StoreAssessmentTest {
             case DIVERGED ->
                 Files.writeString(snapshots.resolve("note.txt"), "outvoted in entries 1 to 9 by n2 n3\nn1 differs\n");
             case MOVED -> Files.writeString(snapshots.resolve("note.txt"), "moved to another store\n");
-            case GAP -> FileTree.delete(snapshots);
+            case GAP -> {
+                for (Path file : files(snapshots, ".raft")) {
+                    Files.delete(file);
+                }
+            }
+            case ELSEWHERE -> FileTree.delete(snapshots);
         }
     }
 
@@ -99,6 +105,7 @@ class StoreAssessmentTest {
         DIVERGED               | ok           | outvoted     | outvoted    | outvoted    | ok
         MOVED                  | was moved    | was moved    | was moved   | was moved   | ok
         GAP                    | begins after | begins after | no snapshot | no snapshot | begins after
+        ELSEWHERE              | begins after | begins after | no snapshot | no snapshot | ok
         """)
     void eachUserToleratesOnlyItsOwnFindings(ArgumentsAccessor row) throws IOException {
         long index = write("own", "n1");
