@@ -12,11 +12,6 @@ class FileSnapshotsTest extends DirectorySnapshotStoreContract {
     }
 
     @Override
-    protected boolean resumes() {
-        return false;
-    }
-
-    @Override
     protected int places() {
         return 25;
     }

@@ -22,11 +22,6 @@ class JdbcSnapshotsTest extends SnapshotStoreContract {
     }
 
     @Override
-    protected boolean resumes() {
-        return false;
-    }
-
-    @Override
     protected boolean breakStoreConnection() throws SQLException {
         database.breakConnections();
         return true;

@@ -49,12 +49,13 @@ abstract class ClaimingContract extends RunnerCheck {
     abstract boolean refusesOtherNodes();
 
     /** Whether the store overrides {@link SnapshotStore#claim}. Stores written for RaftKit 0.1.0 do not. */
-    final boolean implementsClaim() {
+    static boolean implementsClaim(SnapshotStore store) {
+        return overrides(store, "claim", GroupId.class, NodeId.class);
+    }
+
+    static boolean overrides(SnapshotStore store, String method, Class<?>... parameters) {
         try {
-            return opened.getClass()
-                            .getMethod("claim", GroupId.class, NodeId.class)
-                            .getDeclaringClass()
-                    != SnapshotStore.class;
+            return store.getClass().getMethod(method, parameters).getDeclaringClass() != SnapshotStore.class;
         } catch (NoSuchMethodException e) {
             throw new LinkageError("raft-core is older than raft-testkit", e);
         }

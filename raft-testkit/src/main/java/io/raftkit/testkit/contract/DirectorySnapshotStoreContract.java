@@ -140,6 +140,18 @@ public abstract class DirectorySnapshotStoreContract extends SnapshotStoreContra
         }
     }
 
+    @Test
+    void aPowerFailureLeavesTheOldCheckpointOrTheNewOne() throws IOException {
+        CheckpointChecks.assumeCheckpoints(opened);
+        assumeAnyFileSystem();
+        for (long seed = 0; seed < SEEDS; seed++) {
+            long changes = 0;
+            while (CheckpointChecks.cutPower(this, changes, seed)) {
+                changes++;
+            }
+        }
+    }
+
     private void assumeAnyFileSystem() {
         assumeTrue(
                 worksOnAnyFileSystem(),

@@ -37,11 +37,11 @@ abstract class ReceivingContract extends ClaimingContract {
     private static final int LENGTH = 300_000;
 
     /**
-     * Whether the store, when it is opened again, continues to receive a snapshot where it stopped; true unless
-     * overridden.
+     * Whether the store, when it is opened again, continues to receive a snapshot where it stopped. Unless
+     * overridden, true if the store implements {@link SnapshotStore#receive}.
      */
     protected boolean resumes() {
-        return true;
+        return overrides(opened, "receive", Snapshot.class);
     }
 
     @Test
@@ -107,6 +107,8 @@ abstract class ReceivingContract extends ClaimingContract {
             GOES_ON.check(
                     opened.incomplete().filter(sent.snapshot()::equals).isPresent(),
                     "Expected " + sent + " to be incomplete, found " + opened.incomplete());
+        } else {
+            gapsOfAdapter.add("resuming a transfer: receive() starts again from zero");
         }
         try (SnapshotStore.Partial partial = opened.receive(sent.snapshot())) {
             long received = partial.received();

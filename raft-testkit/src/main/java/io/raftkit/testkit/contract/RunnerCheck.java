@@ -1,5 +1,7 @@
 package io.raftkit.testkit.contract;
 
+import io.raftkit.spi.RiskSource;
+import io.raftkit.spi.StateRows;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
@@ -23,11 +25,18 @@ abstract class RunnerCheck {
     }
 
     /**
-     * Records for the {@link GapReport} which methods the wrappers in {@code adapter} do not delegate; returns
-     * {@code adapter}.
+     * Records for the {@link GapReport} which methods the wrappers in {@code adapter} do not delegate, and its
+     * optional interfaces that no contract tests; returns {@code adapter}.
      */
     final <T> T inspected(T adapter) {
         gapsOfAdapter.addAll(Wrappers.droppedIn(adapter));
+        Object own = Wrappers.blockingLogOf(adapter).map(Object.class::cast).orElse(adapter);
+        if (own instanceof RiskSource) {
+            gapsOfAdapter.add("the risks that it reports as a RiskSource");
+        }
+        if (own instanceof StateRows) {
+            gapsOfAdapter.add("the rows that it lists as StateRows");
+        }
         return adapter;
     }
 

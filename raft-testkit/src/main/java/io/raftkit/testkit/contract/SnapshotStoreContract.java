@@ -67,7 +67,7 @@ public abstract class SnapshotStoreContract extends ReceivingContract {
      */
     @Override
     protected boolean refusesOtherNodes() {
-        return implementsClaim();
+        return implementsClaim(opened);
     }
 
     /** The number of snapshots that the store keeps, at least 1; 2 unless overridden. */
@@ -389,6 +389,11 @@ public abstract class SnapshotStoreContract extends ReceivingContract {
     @Test
     void theLastNoteIsKept() throws IOException {
         new OptionalSnapshotChecks(this).checkNotes();
+    }
+
+    @Test
+    void theLastCheckpointIsKeptApartFromTheSnapshots() throws IOException {
+        new CheckpointChecks(this).run();
     }
 
     @Test

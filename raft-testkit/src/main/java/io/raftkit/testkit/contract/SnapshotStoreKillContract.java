@@ -52,9 +52,16 @@ public abstract class SnapshotStoreKillContract extends RunnerCheck {
      */
     protected abstract SnapshotStore open(Path directory) throws IOException;
 
-    /** Whether {@link SnapshotStore#claim} takes a lock; true unless overridden. If false, the lock is not tested. */
+    /**
+     * Whether {@link SnapshotStore#claim} takes a lock; if false, the lock is not tested. Unless overridden, true if
+     * the store implements that method.
+     */
     protected boolean locks() {
-        return true;
+        try (SnapshotStore store = claimed(directory())) {
+            return ClaimingContract.implementsClaim(store);
+        } catch (IOException e) {
+            throw OPENS.violated("A new store fails", e);
+        }
     }
 
     /**
@@ -104,6 +111,17 @@ public abstract class SnapshotStoreKillContract extends RunnerCheck {
     }
 
     @Test
+    void aKillDuringACheckpointLeavesThePreviousOne() throws IOException {
+        try (SnapshotStore store = claimed(directory())) {
+            CheckpointChecks.assumeCheckpoints(store);
+        }
+        killWhenStopped(SnapshotWriterProcess.STOPS_IN_CHECKPOINT);
+        try (SnapshotStore store = claimed(directory())) {
+            CheckpointChecks.checkAfterCrash(store, "After a kill", List.of(SnapshotWriterProcess.NOTE));
+        }
+    }
+
+    @Test
     void aKillLeavesTheOldNoteOrTheNewOne() throws IOException {
         try (SnapshotStore store = claimed(directory())) {
             OptionalSnapshotChecks.assumeNotes(store);
@@ -141,7 +159,7 @@ public abstract class SnapshotStoreKillContract extends RunnerCheck {
 
     @Test
     void aStoreThatAnotherProcessUsesIsRefused() throws IOException {
-        assumeTrue(locks(), "the store takes no lock");
+        assumeTrue(locks(), "the store takes no lock in claim()");
         try (ChildProcess child = start(STOPS_AFTER_COMMIT)) {
             child.firstReport();
             assertThatThrownBy(

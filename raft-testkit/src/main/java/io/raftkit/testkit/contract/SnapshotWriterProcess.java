@@ -34,6 +34,9 @@ final class SnapshotWriterProcess implements ChildProcess.Program {
     /** The mode in which the process calls {@link SnapshotStore#saveNote} in a loop, and reports each call's number. */
     static final int SAVES_NOTES = 4;
 
+    /** The mode in which the process saves {@link #NOTE} as a checkpoint, and waits to be killed during the next. */
+    static final int STOPS_IN_CHECKPOINT = 5;
+
     static final Bytes NOTE = Bytes.utf8("saved by the child");
 
     /** The snapshot for an index. Most are small, so that commits are frequent and many kills interrupt one. */
@@ -58,6 +61,13 @@ final class SnapshotWriterProcess implements ChildProcess.Program {
                 store.saveNote(note(number));
                 ChildProcess.report(number);
             }
+        } else if (mode == STOPS_IN_CHECKPOINT) {
+            CheckpointChecks.save(store, NOTE::writeTo);
+            CheckpointChecks.save(store, target -> {
+                ExpectedSnapshot.state(UNFINISHED_BYTES, 1).writeTo(target);
+                ChildProcess.report(0);
+                ChildProcess.awaitKill(store);
+            });
         } else if (mode == STOPS_BEFORE_COMMIT) {
             OutputStream output =
                     store.begin(ExpectedSnapshot.metadata(index + 1)).output();

@@ -2,6 +2,7 @@ package io.raftkit.testkit.contract;
 
 import io.raftkit.spi.BlockingLog;
 import io.raftkit.spi.BlockingLogStore;
+import io.raftkit.spi.CheckpointStore;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.RiskSource;
@@ -50,7 +51,7 @@ public final class Wrappers {
             DurableStateMachine.class);
 
     private static final List<Class<?>> OPTIONAL_INTERFACES =
-            List.of(RiskSource.class, StateRows.class, Verifiable.class);
+            List.of(CheckpointStore.class, RiskSource.class, StateRows.class, Verifiable.class);
 
     private record Wrapping(Object outer, Object inner, Class<?> port) {
         Stream<String> dropped() {

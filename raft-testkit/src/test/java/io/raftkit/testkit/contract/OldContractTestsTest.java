@@ -74,7 +74,7 @@ class OldContractTestsTest {
         }
     }
 
-    private record Unclaimed(SnapshotStore store) implements SnapshotStore {
+    record Unclaimed(SnapshotStore store) implements SnapshotStore {
         @Override
         public Writer begin(SnapshotMetadata metadata) throws IOException {
             return store.begin(metadata);

@@ -3,6 +3,7 @@ package io.raftkit.testkit.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.model.RecoveredLog;
@@ -53,6 +54,13 @@ class WrappersTest {
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContainingAll(
                         "risks(), runsShort(), verifier() of", "$Inner, which the wrapper", "$Outer does not");
+    }
+
+    @Test
+    void droppedCheckpointsAreFound() {
+        assertThatThrownBy(
+                        () -> Wrappers.checkDropsNothing(new OldContractTestsTest.Unclaimed(new MemorySnapshotStore())))
+                .hasMessageContainingAll("saveCheckpoint()", "openCheckpoint()", "deleteCheckpoint()");
     }
 
     @Test
