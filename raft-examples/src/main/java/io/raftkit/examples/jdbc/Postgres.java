@@ -35,6 +35,7 @@ public record Postgres(String url, String schema, String store) implements Datab
     public Connection connect() throws SQLException {
         Properties defaults = new Properties(); // the URL overrides them
         defaults.setProperty("socketTimeout", "60"); // seconds; otherwise a silent server blocks the store for ever
+        defaults.setProperty("targetServerType", "primary"); // the URL may also list read-only standbys
         Connection connection =
                 DriverManager.getDriver(url).connect(url, defaults); // getConnection's error would reveal the URL
         try (Statement statement = connection.createStatement()) {

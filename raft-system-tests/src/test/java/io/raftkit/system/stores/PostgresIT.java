@@ -16,6 +16,7 @@ import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
 import io.raftkit.spi.LogStore;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.system.consumers.Outcome;
 import io.raftkit.testkit.cluster.TestCluster;
@@ -32,6 +33,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
@@ -82,11 +84,6 @@ class PostgresIT {
         @Override
         protected SnapshotStore open() {
             return Postgres.snapshots(server.url(), schema);
-        }
-
-        @Override
-        protected boolean resumes() {
-            return false;
         }
 
         @Override
@@ -142,6 +139,36 @@ class PostgresIT {
                     .contains("connection", schema, "another process has claimed")
                     .doesNotContain("the disk", server.password);
         }
+    }
+
+    @Test
+    void aStoreWaitsForThePrimaryIfItsUrlAlsoListsAStandby() throws Exception {
+        try (PostgresServer primary = new PostgresServer();
+                PostgresServer standby = new PostgresServer(primary);
+                SnapshotStore store = Postgres.snapshots(primary.urlWith(standby), schema)) {
+            store.claim(GroupId.DEFAULT, SELF);
+
+            primary.stop(); // a clean stop first sends all commits to the standby
+            saveDuringOutage(store, "restarted", primary::start);
+
+            String saved = "SELECT count(*) FROM \"" + schema + "\".raft_snapshot_note";
+            Eventually.holds("the standby has caught up", () -> standby.execute(saved) == 1);
+            primary.stop();
+            saveDuringOutage(store, "promoted", standby::promote);
+        }
+    }
+
+    private static void saveDuringOutage(SnapshotStore store, String note, Runnable repair) throws Exception {
+        FutureTask<Bytes> saving = new FutureTask<>(() -> {
+            store.saveNote(Bytes.utf8(note));
+            return store.note();
+        });
+        new Thread(saving).start();
+        Eventually.holds(
+                "the store has tried to reconnect",
+                () -> saving.isDone() || !RiskSource.of(store).isEmpty());
+        repair.run();
+        assertThat(saving.get().toUtf8()).isEqualTo(note);
     }
 
     @Test

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A PostgreSQL server of the test's own, in a temporary directory and on a free loopback port. */
 final class PostgresServer implements AutoCloseable {
@@ -31,9 +32,15 @@ final class PostgresServer implements AutoCloseable {
     private final Path directory = Files.createTempDirectory("raftkit-postgres");
     private final int port = LoopbackPorts.next();
     private final Thread cleanUp = new Thread(this::destroy);
-    final String password = UUID.randomUUID().toString();
+    final String password;
 
     PostgresServer() throws IOException {
+        this(null);
+    }
+
+    /** Starts a standby of {@code primary}, or without one, a new database. */
+    PostgresServer(@Nullable PostgresServer primary) throws IOException {
+        password = primary == null ? UUID.randomUUID().toString() : primary.password;
         Runtime.getRuntime().addShutdownHook(cleanUp);
         Path secret = Files.writeString(directory.resolve("password"), password);
         if (IS_ROOT) {
@@ -42,8 +49,13 @@ final class PostgresServer implements AutoCloseable {
             Files.setOwner(secret, account);
             Files.setOwner(directory, account);
         }
-        // SCRAM would take most of the time of the contracts, which connect a thousand times.
-        run("initdb", "--username=raft", "--pwfile=password", "--auth=md5", "--no-sync", "--no-locale", "-EUTF8");
+        if (primary == null) {
+            // SCRAM would take most of the time of the contracts, which connect a thousand times.
+            run("initdb", "--username=raft", "--pwfile=password", "--auth=md5", "--no-sync", "--no-locale", "-EUTF8");
+        } else {
+            String source = "--dbname=" + primary.url().substring("jdbc:".length());
+            run("pg_basebackup", source, "--write-recovery-conf", "--checkpoint=fast", "--no-sync");
+        }
         List<String> settings = List.of(
                 "listen_addresses = '127.0.0.1'",
                 "port = " + port,
@@ -68,6 +80,15 @@ final class PostgresServer implements AutoCloseable {
 
     String url() {
         return "jdbc:postgresql://127.0.0.1:" + port + "/postgres?sslmode=disable&user=raft&password=" + password;
+    }
+
+    /** A URL that lists this server first, and then {@code other}. */
+    String urlWith(PostgresServer other) {
+        return url().replace("/postgres?", ",127.0.0.1:" + other.port + "/postgres?");
+    }
+
+    void promote() {
+        run("pg_ctl", "promote", "--wait");
     }
 
     void start() {
