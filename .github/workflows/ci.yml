@@ -17,11 +17,11 @@ jobs:
     container:
       image: debian:12 # the stages install Debian's packages
       options: --init # reaps the servers that tests kill
-    timeout-minutes: ${{ matrix.stage == 'soak' && 300 || 90 }}
+    timeout-minutes: ${{ matrix.stage == 'slow' && 180 || 90 }}
     strategy:
       fail-fast: false
       matrix:
-        stage: ${{ fromJSON(github.event_name == 'schedule' && '["soak"]' || '["check", "quick", "full", "bundle", "seeds", "releases"]') }}
+        stage: ${{ fromJSON(github.event_name == 'schedule' && '["search", "slow", "life"]' || '["check", "quick", "full", "bundle", "seeds", "releases"]') }}
     steps:
       - run: apt-get update -qq && apt-get install -y -qq git curl unzip openssl procps
       - uses: actions/checkout@v4
@@ -33,5 +33,17 @@ jobs:
           java-version: | # the last one is the default
             25
             17
+      - uses: actions/cache@v4
+        with:
+          path: /root/.m2/repository # Java ignores the container's HOME
+          key: maven-${{ matrix.stage }}-${{ hashFiles('pom.xml', '*/pom.xml', '*/*/pom.xml') }}
+          restore-keys: maven-${{ matrix.stage }}-
+      - uses: actions/cache@v4
+        if: matrix.stage == 'releases'
+        with:
+          path: target/releases
+          # The tests rename classes in these builds. The stage adds the releases that an older cache lacks.
+          key: releases-${{ hashFiles('.ci/stages/releases', 'raft-system-tests/released/renamed.txt') }}-${{ hashFiles('docs/operations/UPGRADING.md') }}
+          restore-keys: releases-${{ hashFiles('.ci/stages/releases', 'raft-system-tests/released/renamed.txt') }}-
       - run: git config --global --add safe.directory "$PWD"
       - run: .ci/run ${{ matrix.stage }}

@@ -31,15 +31,19 @@ class MapDbHostSimulationTest {
 
         List<HostSimulationReport> reports = LongStream.range(from, from + Long.getLong("raftkit.hostSeeds", 5))
                 .parallel()
-                .mapToObj(seed -> hosts(seed)
-                        .log(MapDbHostSimulationTest::open, SPARE_BYTES)
-                        .replayedBy("mvn -pl raft-storage-mapdb -am test -Dtest=MapDbHostSimulationTest"
-                                + " -Dsurefire.failIfNoSpecifiedTests=false -Draftkit.hostSeeds=1 -Draftkit.from="
-                                + seed)
-                        .run())
+                .mapToObj(MapDbHostSimulationTest::run)
                 .toList();
 
         assertThat(reports).isNotEmpty().allMatch(report -> report.acknowledged() > 0 && report.crashes() > 0);
+    }
+
+    static HostSimulationReport run(long seed) {
+        return hosts(seed)
+                .log(MapDbHostSimulationTest::open, SPARE_BYTES)
+                .replayedBy("mvn -pl raft-storage-mapdb -am test -Dtest=MapDbHostSimulationTest"
+                        + " -Dsurefire.failIfNoSpecifiedTests=false -Draftkit.hostSeeds=1 -Draftkit.from="
+                        + seed)
+                .run();
     }
 
     /** In every fourth seed, the states are in MapDB as well. */

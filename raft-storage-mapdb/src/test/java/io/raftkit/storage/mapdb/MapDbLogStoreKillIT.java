@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
  * inspection of the log reports none.
  */
 @Tag("full")
+@Tag("kills") // the stage slow runs it with 1,000 kills
 class MapDbLogStoreKillIT extends LogStoreKillContract {
     private static final AtomicInteger REUSED = new AtomicInteger();
 

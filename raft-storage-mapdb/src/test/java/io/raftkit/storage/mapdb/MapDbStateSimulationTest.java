@@ -21,11 +21,13 @@ class MapDbStateSimulationTest {
     @Test
     @Timeout(value = 365, unit = TimeUnit.DAYS) // the number of seeds may be large
     void simulatedClustersKeepAllProperties() {
-        Seeds.run(
-                5,
-                seed -> Simulation.of(seed)
-                        .durableStateMachine(directory -> new Words(MapDbState.open(directory, 1 << 18)))
-                        .commands(MapDbStateSimulationTest::anyCommand)
-                        .queries(Words::anyQuery));
+        Seeds.run(5, MapDbStateSimulationTest::prepare);
+    }
+
+    static Simulation prepare(long seed) {
+        return Simulation.of(seed)
+                .durableStateMachine(directory -> new Words(MapDbState.open(directory, 1 << 18)))
+                .commands(MapDbStateSimulationTest::anyCommand)
+                .queries(Words::anyQuery);
     }
 }

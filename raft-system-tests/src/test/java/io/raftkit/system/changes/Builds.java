@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
@@ -57,7 +58,7 @@ final class Builds implements AutoCloseable {
 
     private final String template = Files.readString(RESOURCES.resolve("ledger.txt"));
     private final Map<String, String> packagesBySource = new HashMap<>();
-    private final Map<String, Ledger> ledgers = new HashMap<>();
+    private final Map<String, Ledger> ledgers = new ConcurrentHashMap<>();
     private final URLClassLoader loader;
 
     Builds(Path directory) throws IOException {

@@ -101,16 +101,16 @@ class ChangesTest {
     @TestFactory
     Stream<DynamicTest> crashesAndPartitionsDoNoHarm() {
         long from = Long.getLong("raftkit.from", 0);
+        return LongStream.range(from, from + Integer.getInteger("raftkit.seeds", 10))
+                .mapToObj(seed -> dynamicTest("seed " + seed, () -> playWithFaults(builds, seed)));
+    }
+
+    /** A fault may take away the source of a snapshot, so a refusal in any cell of a row allows one here. */
+    void playWithFaults(Builds builds, long seed) {
         List<Row> rows = Row.all().stream()
                 .filter(row ->
                         !UNDECIDABLE.contains(row.refactoring()) && pinned(row).indexOf(RIGHT) >= 0)
                 .toList();
-        return LongStream.range(from, from + Integer.getInteger("raftkit.seeds", 10))
-                .mapToObj(seed -> dynamicTest("seed " + seed, () -> playWithFaults(rows, seed)));
-    }
-
-    /** A fault may take away the source of a snapshot, so a refusal in any cell of a row allows one here. */
-    private void playWithFaults(List<Row> rows, long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         Row row = rows.get(random.nextInt(rows.size()));
         int column = random.nextInt(COLUMNS);

@@ -32,6 +32,9 @@ final class PlantedBugs {
     static final Path JOBS = Path.of("src/test/resources/planted/jobs");
     static final Path FEATURES = Path.of("src/test/resources/planted/features");
 
+    /** A search for a rare bug could take an hour in every build, until someone pins a new seed. */
+    private static final int SEEDS_AFTER_STALE_PIN = 300;
+
     private static final int WANTED = Integer.getInteger("raftkit.planted.findings", 1);
     private static final boolean HONEST = System.getProperty("raftkit.planted.honest") != null || WANTED > 1;
 
@@ -76,22 +79,32 @@ final class PlantedBugs {
 
     private void isFound(PlantedBug bug) throws InterruptedException {
         LongConsumer patched = patched(bug.plantIn(Sources::read));
-        Optional<SeedSearch.Finding> known = HONEST || bug.seed().isEmpty()
-                ? Optional.empty()
-                : SeedSearch.run(patched, bug.seed().getAsLong());
+        boolean isPinned = !HONEST && bug.seed().isPresent();
+        Optional<SeedSearch.Finding> known =
+                isPinned ? SeedSearch.run(patched, bug.seed().getAsLong()) : Optional.empty();
         if (known.isPresent()) {
             report(bug, "known seed " + known.get().seed(), List.of(known.get()));
             return;
         }
+        int limit = isPinned ? Math.min(seeds, SEEDS_AFTER_STALE_PIN) : seeds;
         try (SeedSearch search = new SeedSearch()) {
-            List<SeedSearch.Finding> found = search.search(patched, 0, seeds, WANTED);
+            List<SeedSearch.Finding> found = search.search(patched, 0, limit, WANTED);
             String where =
                     found.isEmpty() ? "" : "seed " + found.get(found.size() - 1).seed();
             report(bug, where, found);
             assertThat(found)
-                    .as("%s, in %d seeds: %s", bug.name(), seeds, bug.what())
+                    .as("%s, in %d seeds: %s%s", bug.name(), limit, bug.what(), isPinned ? howToPin(bug) : "")
                     .isNotEmpty();
+            if (isPinned) {
+                System.out.printf("The seed in %s.bug no longer finds the bug. Replace it by: %s%n", bug.name(), where);
+            }
         }
+    }
+
+    private static String howToPin(PlantedBug bug) {
+        return "\nReplace the seed in " + bug.name() + ".bug by the one that this prints:"
+                + " mvn -pl raft-system-tests -am test -Dtest='Planted*#everyPlantedBugIsFound'"
+                + " -Dsurefire.failIfNoSpecifiedTests=false -Draftkit.planted.honest -Draftkit.planted=" + bug.name();
     }
 
     private LongConsumer patched(Map<String, String> texts) {

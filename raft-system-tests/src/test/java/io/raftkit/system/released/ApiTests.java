@@ -4,9 +4,12 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.domain.Source;
 import com.tngtech.archunit.core.domain.properties.HasModifiers;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.raftkit.system.structure.Boundaries;
+import java.net.URI;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -16,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Tags;
 
 /**
- * Finds the tests of a release's API. These are the tests that a user could have written, and the other unit tests in the
+ * Finds the tests of a release's API. These are the tests that a user could have written, and the other tests in the
  * packages of the API, as long as this build has the internal parts with which they set up their cases.
  */
 final class ApiTests {
@@ -54,6 +57,23 @@ final class ApiTests {
                 .anyMatch(tag -> tag.value().matches(tags));
     }
 
+    /** The source files of a test and of its fixtures. */
+    List<Path> sourcesOf(String test) {
+        Set<JavaClass> used = new HashSet<>();
+        collect(released.get(test), used);
+        return used.stream()
+                .filter(ApiTests::isOfTests)
+                .map(ApiTests::sourceOf)
+                .distinct()
+                .toList();
+    }
+
+    private static Path sourceOf(JavaClass type) {
+        Source compiled = type.getSource().orElseThrow();
+        URI moved = URI.create(compiled.getUri().toString().replace("/target/test-classes/", "/src/test/java/"));
+        return Path.of(moved).resolveSibling(compiled.getFileName().orElseThrow());
+    }
+
     private boolean testsApi(JavaClass test) {
         Set<JavaClass> used = new HashSet<>();
         collect(test, used);
@@ -68,7 +88,7 @@ final class ApiTests {
         if (types.isEmpty() && members.isEmpty()) {
             return true;
         }
-        if (!test.getName().endsWith("Test") || !Boundaries.isApi(test.getName())) {
+        if (!Boundaries.isApi(test.getName())) {
             return false;
         }
         boolean links = types.stream().allMatch(type -> current.contain(type.getName()))

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -20,7 +21,8 @@ import org.junit.platform.console.ConsoleLauncher;
 
 /**
  * Runs the {@linkplain ApiTests tests of the API} of the last release, as it compiled them, with the jars of this build.
- * {@code -Draftkit.release=VERSION} takes another release, and {@code -Draftkit.tests=PATTERN} only some classes.
+ * It skips those that this build has unchanged, because other stages run them. {@code -Draftkit.tests=PATTERN} selects
+ * classes by name instead, and {@code -Draftkit.release=VERSION} takes another release.
  */
 @Tag("releases")
 class ReleasedTestsIT {
@@ -41,19 +43,34 @@ class ReleasedTestsIT {
         Release release = new Release(System.getProperty("raftkit.release", last.version()));
         new RenamedClasses().applyTo(release.build());
         ApiTests tests = new ApiTests(release.build());
+        TestSources sources = new TestSources(release.build().root(), Build.CURRENT.root());
+        String pattern = System.getProperty("raftkit.tests");
         List<DynamicTest> runs = new ArrayList<>();
+        List<String> found = new ArrayList<>();
+        List<String> changed = new ArrayList<>();
+        Predicate<String> isSelected =
+                pattern == null ? changed::contains : Pattern.compile(pattern).asPredicate();
         for (String module : release.build().modules()) {
             List<String> classes = tests.of(module).stream()
                     .filter(OF_THE_CHECKOUT.asPredicate().negate())
-                    .filter(test -> !tests.isTagged(test, excludedTags(test))) // a run without tests fails
-                    .filter(Pattern.compile(System.getProperty("raftkit.tests", ""))
-                            .asPredicate())
+                    .filter(test -> !tests.isTagged(test, excludedTags(test)))
                     .toList();
+            found.addAll(classes);
             classes.stream()
+                    .filter(test -> tests.sourcesOf(test).stream().anyMatch(sources::hasChanged))
+                    .forEach(changed::add);
+            classes.stream()
+                    .filter(isSelected)
                     .collect(Collectors.groupingBy(ReleasedTestsIT::excludedTags))
                     .forEach((tags, some) -> runs.add(dynamicTest(module, () -> run(release, module, some, tags))));
         }
-        assertThat(runs).as("modules with tests of the API").isNotEmpty();
+        assertThat(found).as("tests of the API").isNotEmpty();
+        if (pattern != null) {
+            assertThat(runs).as("tests that match %s", pattern).isNotEmpty();
+        }
+        System.out.printf(
+                "test classes of %s: %d unchanged, %d changed or gone: %s%n",
+                release, found.size() - changed.size(), changed.size(), changed);
         System.out.println("left out, because they use internal parts that have changed: " + tests.leftOut());
         if (release.equals(last)) {
             runs.add(0, dynamicTest("only the listed tests are left out", () -> assertListed(tests, release)));
@@ -82,7 +99,6 @@ class ReleasedTestsIT {
                 "execute",
                 "--disable-ansi-colors",
                 "--details=summary",
-                "--fail-if-no-tests",
                 "--exclude-tag=" + excluded,
                 "--config=junit.jupiter.execution.timeout.default=10m",
                 "--config=junit.jupiter.execution.timeout.thread.mode.default=separate_thread");

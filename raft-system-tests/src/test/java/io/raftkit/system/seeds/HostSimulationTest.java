@@ -69,7 +69,7 @@ class HostSimulationTest {
         }
     }
 
-    private static HostSimulationReport run(long seed, Coverage coverage) {
+    static HostSimulationReport run(long seed, Coverage coverage) {
         HostSimulation simulation = Swarm.ofHosts(seed, coverage)
                 .replayedBy("mvn -pl raft-system-tests -am test"
                         + " -Dtest=HostSimulationTest#everyPropertyHoldsInEverySeed"

@@ -8,6 +8,7 @@ import io.raftkit.testkit.simulation.Simulation;
 import io.raftkit.testkit.simulation.SimulationReport;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Runs 100 seeds, or 2,000 in the profile {@code soak}. {@code -Draftkit.seeds=N} sets their number and {@code
+ * Runs 100 seeds. {@code -Draftkit.seeds=N} sets their number and {@code
  * -Draftkit.from=S} the first one. {@code -Draftkit.seed=S} runs a single seed, and {@code -Draftkit.only=KEPT} replays
  * its minimised run. A seed that fails is minimised, and its timeline is written as a page.
  */
@@ -63,7 +64,11 @@ class SimulationTest {
             assertThat(reports).as("seeds that lose disks").anyMatch(report -> report.wipes() > 1);
             assertThat(reports).as("seeds with lease reads").anyMatch(report -> report.leaseReads() > 100);
         }
-        if (seeds.length >= SEEDS) {
+        assertManySeedsReachRareCases(reports);
+    }
+
+    static void assertManySeedsReachRareCases(Collection<SimulationReport> reports) {
+        if (reports.size() >= SEEDS) {
             assertThat(reports).as("seeds that resume transfers").anyMatch(report -> report.snapshotsResumed() > 0);
             assertThat(reports).as("seeds that change members").anyMatch(report -> report.changes() > 20);
             assertThat(reports).as("seeds that transfer leadership").anyMatch(report -> report.transfers() > 5);

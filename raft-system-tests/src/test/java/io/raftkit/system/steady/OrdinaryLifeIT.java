@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * never restart. A failed run keeps its directory, with the logs of the servers.
  */
 @Tag("soak")
+@Tag("life") // a stage of its own
 @Tag("serial")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "counts file descriptors")
 class OrdinaryLifeIT {

@@ -25,7 +25,7 @@ class StateOnDiskSimulationTest {
     private static final long DEFAULT_SEEDS = 40;
     private static final long SEEDS = Long.getLong("raftkit.seeds", DEFAULT_SEEDS);
 
-    private static DurableStateMachine open(Path directory) {
+    static DurableStateMachine open(Path directory) {
         try {
             return new SavedStateMachine(SystemUnderTest.standard().machines().apply(directory), directory);
         } catch (IOException e) {

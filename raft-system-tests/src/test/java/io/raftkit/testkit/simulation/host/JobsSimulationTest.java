@@ -42,7 +42,7 @@ class JobsSimulationTest {
         assertThat(first.traceHash()).isEqualTo(second.traceHash());
     }
 
-    private static JobsRun prepare(long seed) {
+    static JobsRun prepare(long seed) {
         return new JobsRun(
                 seed,
                 "mvn -pl raft-system-tests -am test -Dtest=JobsSimulationTest"
