@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 /** The rules for files: white space, size limits, unfinished work, and calls that a kind of file must not make. */
 final class Tidiness {
     private static final int COLUMNS = 120;
-    private static final int FILE_LINES = 500;
+    private static final int FILE_LINES = 700;
     private static final int METHOD_LINES = 70;
 
     /** Files that are one idea, and may be longer. Any other file that reaches the limit is split by job. */

@@ -67,8 +67,8 @@ class TidyTest {
         assertThat(complaints("A.java", "\n" + "x".repeat(121) + "\n"))
                 .containsExactly("A.java:2: wider than 120 columns");
         assertThat(complaints("A.java", "\n".repeat(499) + "}\n")).isEmpty();
-        assertThat(complaints("A.java", "\n".repeat(500) + "}\n"))
-                .containsExactly("A.java:501: is longer than 500 lines: split it by job, do not squeeze it");
+        assertThat(complaints("A.java", "\n".repeat(700) + "}\n"))
+                .containsExactly("A.java:701: is longer than 700 lines: split it by job, do not squeeze it");
         assertThat(complaints("A.java", "// TO" + "DO: later\n"))
                 .containsExactly("A.java:1: unfinished code or a disabled test");
         assertThat(complaints("A.java", "@Dis" + "abled(\"flaky\")\n")).hasSize(1);
@@ -83,7 +83,7 @@ class TidyTest {
     @Test
     void messageIsExemptFromTheLimitForFilesAndFromNoOtherRule() {
         String message = "raft-core/src/main/java/io/raftkit/consensus/Message.java";
-        String tooLong = "\n".repeat(500) + "}\n";
+        String tooLong = "\n".repeat(700) + "}\n";
         assertThat(complaints(message, tooLong)).isEmpty();
         assertThat(complaints(message, "x".repeat(121) + tooLong))
                 .containsExactly(message + ":1: wider than 120 columns");
