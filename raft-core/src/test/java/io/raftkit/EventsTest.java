@@ -67,6 +67,25 @@ class EventsTest {
     }
 
     @Test
+    void onlyAReaderThatHasMissedNoEventContinuesAfterAnUpgrade() {
+        long first = write("a");
+        long seen = write("b");
+        cluster.get(cluster.leader().administration().transferLeadership()); // an entry without events
+        cluster.pass(VirtualCluster.ELECTION_TIMEOUT);
+        String id = cluster.follower("n1", "n2", "n3");
+
+        cluster.stop(id);
+        cluster.start(
+                id,
+                builder -> builder.members(List.of(VirtualCluster.endpoint(id))).applicationVersion(2));
+        CompletableFuture<List<Published>> waiting = cluster.node(id).events(seen);
+        write("c");
+
+        assertThat(texts(cluster.get(waiting))).containsExactly("c");
+        assertThatThrownBy(() -> next(id, first)).hasCauseInstanceOf(EventsDroppedException.class);
+    }
+
+    @Test
     void eventsArePublishedAgainAfterARestartUnlessASnapshotContainsThem() {
         long first = write("a");
         write("b");

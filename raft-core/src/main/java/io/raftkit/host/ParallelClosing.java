@@ -39,9 +39,9 @@ final class ParallelClosing {
         loops.await(CompletableFuture.allOf(handovers), handoverTime);
 
         ParallelClosing closing = new ParallelClosing(nodes);
-        // If the caller runs on a node's thread, close that node here: a worker would block waiting for the caller.
+        // Close here the nodes for which a worker would block waiting for the caller.
         List<NodeRuntime> callers =
-                nodes.stream().filter(NodeRuntime::isOwnThread).toList();
+                nodes.stream().filter(NodeRuntime::dependsOnCaller).toList();
         closing.open.removeAll(callers);
         callers.forEach(closing::close);
         for (int thread = 1; thread < Math.min(MAX_THREADS, nodes.size()); thread++) {

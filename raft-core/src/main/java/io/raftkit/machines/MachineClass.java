@@ -70,13 +70,13 @@ record MachineClass(Set<String> optional, Set<String> inherited, Set<String> ove
                 && PACKAGES.contains(type.getPackageName());
     }
 
-    /** The state machines, typed or not, in an object's accessible instance fields of a state machine type. */
-    static List<Object> machinesInFieldsOf(Object layer) {
+    /** The values of an object's accessible instance fields that are declared with this type or a subtype. */
+    static List<Object> fieldsOf(Object layer, Class<?> wanted) {
         List<Object> values = new ArrayList<>();
         try {
             for (Class<?> type = layer.getClass(); type != null; type = type.getSuperclass()) {
                 for (Field field : type.getDeclaredFields()) {
-                    if (TimerSource.class.isAssignableFrom(field.getType())
+                    if (wanted.isAssignableFrom(field.getType())
                             && !Modifier.isStatic(field.getModifiers())
                             && field.trySetAccessible()) {
                         Optional.ofNullable(field.get(layer)).ifPresent(values::add);

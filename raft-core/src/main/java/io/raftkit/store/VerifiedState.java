@@ -1,5 +1,6 @@
 package io.raftkit.store;
 
+import io.raftkit.model.CorruptRecordException;
 import io.raftkit.model.Snapshot;
 import java.io.IOException;
 import java.io.InputStream;
@@ -48,7 +49,8 @@ public final class VerifiedState extends InputStream {
     }
 
     private IOException damaged(String how) {
-        return new IOException("the snapshot at " + snapshot.lastIncluded() + " is damaged: " + how);
+        String message = "the snapshot at " + snapshot.lastIncluded() + " is damaged: " + how;
+        return new IOException(message, new CorruptRecordException(message)); // the cause rules out a retry
     }
 
     @Override

@@ -18,7 +18,9 @@ import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.Capture;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +70,25 @@ class ChangedLogicTest extends DepositVersions {
     private void crash(String id) {
         cluster.stop(id);
         store(id).deleteCheckpoint();
+    }
+
+    /** Stops all nodes, removes their checkpoints and newest snapshots, and starts a corrected build. */
+    private void repairWith(Version<?> version, int declared) {
+        ids.forEach(cluster::stop);
+        for (String id : ids) {
+            MemorySnapshotStore former = store(id);
+            stores.remove(id);
+            former.list().stream().skip(1).forEach(older -> {
+                try (var copy = store(id).begin(older.metadata())) {
+                    former.open(older).transferTo(copy.output());
+                    copy.commit();
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            });
+        }
+        ids.forEach(id -> start(id, version, declared));
+        cluster.pass(VirtualCluster.ELECTION_TIMEOUT.multipliedBy(10));
     }
 
     private void assertStopSavesNothing() {
@@ -260,7 +281,7 @@ class ChangedLogicTest extends DepositVersions {
     }
 
     @Test
-    void replayAfterTheCheckpointOfAnEvenEarlierVersionIsNotSealed() throws IOException {
+    void replayAfterTheCheckpointOfAnEvenEarlierVersionCanBeRepeated() throws IOException {
         beginAlone();
         cluster.stop("n1");
         byte[] ofFirstVersion = checkpoint();
@@ -273,7 +294,7 @@ class ChangedLogicTest extends DepositVersions {
         startAll(TWICE, 3);
         assertAllHave(20);
 
-        restartAll(ONCE, 3);
+        repairWith(ONCE, 3);
         assertAllHave(15);
     }
 
@@ -295,7 +316,7 @@ class ChangedLogicTest extends DepositVersions {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void restoreThatFailsHalfwayIsUndoneAndCorrectedCodeFindsTheCheckpoint(boolean hasSnapshot) {
+    void restoreThatFailsHalfwayIsUndoneAndCorrectedCodeReplaysAgain(boolean hasSnapshot) {
         beginAlone();
         if (hasSnapshot) {
             cluster.get(cluster.node("n1").snapshot());
@@ -314,7 +335,7 @@ class ChangedLogicTest extends DepositVersions {
         assertAllHave(hasSnapshot ? 20 : 30);
 
         wrapper = machine -> machine;
-        roll(TWICE, 2);
+        repairWith(ONCE, 2);
         assertAllHave(15);
     }
 
@@ -401,19 +422,86 @@ class ChangedLogicTest extends DepositVersions {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 3})
-    void replayWithoutASourceIsNotSealed(int members) {
+    @CsvSource({"1, false", "1, true", "3, false", "3, true"})
+    void replayWithoutASourceCanBeRepeatedEvenIfASnapshotWasOverdue(int members, boolean isOverdue) {
         ids = IDS.subList(0, members);
+        RaftConfig config = RaftConfig.builder().trailingEntries(0).build();
+        further = builder -> builder.config(config);
         var twice = new Version<>(Plain.class, each -> 2 * ((Plain.Deposit) each).amount());
         begin(PLAIN, new Plain.Deposit(10));
+        ids.forEach(id -> cluster.get(cluster.node(id).snapshot()));
+        for (int i = 0; i < 30; i++) {
+            propose("n1", PLAIN, new Plain.Deposit(1));
+        }
         ids.forEach(this::crash);
+        further =
+                builder -> builder.config(config).snapshotPolicy(since -> since.entries() >= (isOverdue ? 30 : 1_000));
+
         startAll(twice, 2);
-        assertAllHave(20);
+        assertAllHave(70);
         restartAll(twice, 2);
-        assertAllHave(20);
+        assertAllHave(70);
+        assertThat(ids)
+                .map(id -> cluster.node(id).status())
+                .allMatch(status -> status.snapshotIndex() >= status.configurationIndex());
 
-        restartAll(PLAIN, 3);
+        repairWith(PLAIN, 2);
+        assertAllHave(40);
+    }
 
-        assertAllHave(10);
+    @Test
+    void snapshotAfterThatOfTheActivationCompactsTheReplayedLog() {
+        further = builder ->
+                builder.config(RaftConfig.builder().trailingEntries(0).build());
+        beginAlone();
+        crash("n1");
+        startAll(ONCE, 2);
+        propose("n1", ONCE, "5");
+        RaftNode node = cluster.node("n1");
+        assertThat(node.status().snapshotIndex()).isPositive();
+        assertThat(node.status().firstIndex()).isOne();
+
+        long index = cluster.get(node.snapshot()).index();
+
+        cluster.await(() -> node.status().firstIndex() == index + 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void upgradeRestoresOnceAndAppliesNoCommand(int members) {
+        ids = IDS.subList(0, members);
+        begin(PLAIN, new Plain.Deposit(10));
+        cluster.get(cluster.node("n1").snapshot());
+        propose("n1", PLAIN, new Plain.Deposit(5));
+        List<String> calls = new ArrayList<>();
+        wrapper = machine -> new ForwardingStateMachine(machine) {
+            @Override
+            public Bytes apply(ApplyContext context, Bytes command) {
+                calls.add("apply");
+                return super.apply(context, command);
+            }
+
+            @Override
+            public void restore(InputStream source) throws IOException {
+                calls.add("restore");
+                super.restore(source);
+            }
+        };
+
+        restart("n1", PLAIN, 2);
+
+        assertAllHave(15);
+        assertThat(calls).containsExactly("restore");
+    }
+
+    @Test
+    void untypedStateMachineWithoutCheckpointsTakesNoSnapshotAtTheActivation() {
+        further = builder -> builder.checkpointTimeout(Duration.ZERO);
+        beginAlone();
+
+        roll(ONCE, 2);
+
+        awaitVersion(2);
+        assertThat(store("n1").latest()).isEmpty();
     }
 }

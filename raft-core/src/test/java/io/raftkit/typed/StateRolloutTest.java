@@ -156,7 +156,7 @@ class StateRolloutTest {
 
         cluster.get(cluster.leader().confirmVersion(3));
         cluster.pass(ELECTION_TIMEOUT);
-        assertThat(taken).hasSize(hasSnapshots ? 4 : 3);
+        assertThat(taken).hasSize(4);
     }
 
     @ParameterizedTest

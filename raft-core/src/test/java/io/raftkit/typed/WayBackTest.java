@@ -47,7 +47,7 @@ class WayBackTest extends Deployments {
     void versionThatFailsInItsReplayDoesNotComeIntoForce(int members, int level) {
         ids = IDS.subList(0, members);
         features = level;
-        settings = builder -> members == 1 ? builder : builder.checkpointTimeout(Duration.ZERO);
+        settings = builder -> builder.checkpointTimeout(Duration.ZERO);
         startAll(TEXT, 1);
         propose("n1", TEXT, "1000");
 
@@ -55,6 +55,18 @@ class WayBackTest extends Deployments {
 
         assertThat(ids).anyMatch(id -> cluster.node(id).failure().isPresent());
         restartAll(TEXT, 1);
+        assertAllHave(1000);
+    }
+
+    @Test
+    void standaloneNodeWithACheckpointAppliesNoOldCommand() {
+        ids = List.of("n1");
+        startAll(TEXT, 1);
+        propose("n1", TEXT, "1000");
+
+        restartAll(new Version<>(TEXT.protocol(), Byte::parseByte), 2);
+
+        awaitVersion(2);
         assertAllHave(1000);
     }
 

@@ -1,0 +1,187 @@
+package io.raftkit;
+
+import static io.raftkit.fixtures.VirtualCluster.ELECTION_TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkit.error.StorageException;
+import io.raftkit.fixtures.BareSnapshotStore;
+import io.raftkit.fixtures.VirtualCluster;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.NodeHealth;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.RaftConfig;
+import io.raftkit.model.Snapshot;
+import io.raftkit.spi.SnapshotStore;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.NoSuchFileException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The remote snapshot store of n3 fails when that node wants to restore a snapshot. */
+class SnapshotOutageTest {
+    private static final List<String> IDS = List.of("n1", "n2", "n3");
+
+    enum Fault {
+        NONE,
+        OPEN,
+        UNCHECKED,
+        OPEN_AND_LIST,
+        MISSING,
+        UNLISTED,
+        CORRUPT,
+        STREAM
+    }
+
+    private final VirtualCluster cluster = new VirtualCluster();
+    private Fault fault = Fault.NONE;
+    private int attempts;
+
+    private final SnapshotStore remote = new BareSnapshotStore() {
+        @Override
+        public Optional<Snapshot> latest() throws IOException {
+            if (attempts > 0 && fault == Fault.OPEN_AND_LIST) {
+                throw new IOException("status 503");
+            }
+            return attempts > 0 && fault == Fault.UNLISTED ? Optional.empty() : super.latest();
+        }
+
+        @Override
+        public InputStream open(Snapshot snapshot) throws IOException {
+            attempts++;
+            InputStream truncated = SnapshotStore.verified(snapshot, InputStream.nullInputStream());
+            return switch (fault) {
+                case NONE -> super.open(snapshot);
+                case OPEN, OPEN_AND_LIST, UNLISTED -> throw new IOException("status 503");
+                case UNCHECKED -> throw new IllegalStateException("status 503");
+                case MISSING -> throw new NoSuchFileException("snapshot");
+                case CORRUPT -> Bytes.wrap(truncated.readAllBytes()).asInputStream();
+                case STREAM -> truncated;
+            };
+        }
+    };
+
+    @BeforeEach
+    void begin() {
+        IDS.forEach(this::start);
+        cluster.awaitLeaderOtherThan("n3");
+        write("a");
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    private void start(String id) {
+        cluster.start(
+                id,
+                builder -> (id.equals("n3") ? builder.snapshots(remote) : builder)
+                        .members(IDS.stream().map(VirtualCluster::endpoint).toList())
+                        .config(RaftConfig.builder().trailingEntries(0).build()));
+    }
+
+    private RaftNode n3() {
+        return cluster.node("n3");
+    }
+
+    private void write(String text) {
+        cluster.get(cluster.leader().propose(Bytes.utf8(text)));
+        cluster.pass(ELECTION_TIMEOUT);
+    }
+
+    private void sendInSnapshot(String text) {
+        cluster.network.disconnect(n3().id());
+        write(text);
+        List.of("n1", "n2").forEach(id -> cluster.get(cluster.node(id).snapshot()));
+        cluster.pass(ELECTION_TIMEOUT.multipliedBy(3));
+        cluster.network.connect(n3().id());
+        cluster.pass(ELECTION_TIMEOUT.multipliedBy(3));
+    }
+
+    private void assertWaitsAndThenHas(String text) {
+        NodeHealth health = n3().health();
+        assertThat(health.isLive()).isTrue();
+        assertThat(health.isReady()).isFalse();
+        assertThat(health.cause()).isEqualTo(NodeHealth.Cause.RESTORING);
+        assertThat(health.reason()).contains("status 503");
+
+        fault = Fault.NONE;
+
+        cluster.await(() -> n3().health().isReady());
+        assertThat(cluster.text(n3().query(Bytes.EMPTY))).isEqualTo(text);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"OPEN", "UNCHECKED", "OPEN_AND_LIST"})
+    void followerRetriesWithABackoff(Fault given) {
+        fault = given;
+        sendInSnapshot("b");
+        for (int i = 0; i < 30; i++) {
+            write("c");
+        }
+
+        assertThat(attempts).isBetween(5, 12);
+        assertWaitsAndThenHas("ab" + "c".repeat(30));
+    }
+
+    @Test
+    void newerSnapshotReplacesTheOneThatWaits() {
+        fault = Fault.OPEN;
+        sendInSnapshot("b");
+        sendInSnapshot("c");
+
+        assertWaitsAndThenHas("abc");
+    }
+
+    @Test
+    void waitingNodeCanBeClosedAndWaitsAgainAtItsStart() {
+        fault = Fault.OPEN;
+        sendInSnapshot("b");
+
+        cluster.stop("n3");
+        start("n3");
+        write("c");
+
+        assertWaitsAndThenHas("abc");
+    }
+
+    @Test
+    void waitingNodeDoesNotKeepTheLeadership() {
+        fault = Fault.OPEN;
+        sendInSnapshot("b");
+
+        cluster.await(cluster.leader().administration().transferLeadership(n3().id())::isDone);
+        cluster.pass(ELECTION_TIMEOUT.multipliedBy(10));
+
+        assertThat(cluster.events).anyMatch(event -> event.startsWith("n3 LEADER"));
+        assertThat(cluster.leaderId()).isNotEqualTo("n3");
+    }
+
+    @Test
+    void rebuildEndsAfterTheOutage() {
+        fault = Fault.OPEN;
+        CompletableFuture<Long> rebuilt = n3().rebuildState(NodeId.of("n1"));
+        cluster.await(() -> attempts > 1);
+
+        assertThat(rebuilt).isNotDone();
+        assertWaitsAndThenHas("a");
+        assertThat(rebuilt).isCompleted();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MISSING", "UNLISTED", "CORRUPT", "STREAM"})
+    void lostSnapshotOrFailedRestoreStopsTheNode(Fault given) {
+        fault = given;
+        sendInSnapshot("b");
+
+        assertThat(n3().failure()).containsInstanceOf(StorageException.class);
+        assertThat(attempts).isOne();
+    }
+}
