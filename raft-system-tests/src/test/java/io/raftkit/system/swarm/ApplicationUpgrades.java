@@ -8,8 +8,8 @@ import io.raftkit.testkit.simulation.observation.FaultKind;
 
 /**
  * Version 2 changes the logic behind a guard, and with schemas also the types. Its rollout begins under faults or in a
- * healthy cluster. Under faults, a node may stop with advice. In a healthy cluster none may, and the version must
- * become active.
+ * healthy cluster, with clean stops or kills. Under faults, a node may stop with advice. In a healthy cluster none
+ * may, and the version must become active.
  */
 final class ApplicationUpgrades extends Feature {
     static final String STOPS_NO_NODE = "Rollout Stops No Node";
@@ -79,11 +79,17 @@ final class ApplicationUpgrades extends Feature {
             swarm.pass(1);
             swarm.operator.makeHealthy();
         }
+        // After a kill, a node may rightly stop at a removed command.
+        boolean kills = random.nextBoolean() && !application.second.codec().equals(Release.REMOVES_COMMAND.codec());
         for (Machine machine : swarm.world().machines().all()) {
             if (application.versionOn(machine.id()) == 1) {
                 swarm.world().groups().forEach(this::snapshotIfAlone);
                 swarm.world().note(machine.id() + " gets version 2 in a healthy cluster");
                 isInHealthyCluster = true;
+                if (kills && machine.isUp()) {
+                    swarm.commit(swarm.world().groups().get(0), 1);
+                    swarm.world().machines().crash(machine.id()); // the operator starts it again
+                }
                 upgrade(machine);
                 swarm.operator.makeHealthy();
             }

@@ -7,6 +7,7 @@ import io.raftkit.model.Snapshot;
 import io.raftkit.testkit.simulation.environment.Machine;
 import io.raftkit.testkit.simulation.observation.DiskContents;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** What the simulation knows about the data of one group on one disk. It outlasts the processes that use the disk. */
@@ -36,6 +37,9 @@ final class Replica {
 
     /** The checkpoint in its snapshot store; empty if there is none. */
     Bytes checkpoint = Bytes.EMPTY;
+
+    /** Whether its snapshot store fails the present call of {@code open}. */
+    BooleanSupplier failsToOpen = () -> false;
 
     final Corruption ofSnapshot = new Corruption("a snapshot");
     final Corruption ofState = new Corruption("the state");

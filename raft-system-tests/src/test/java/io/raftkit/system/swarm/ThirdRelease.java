@@ -1,16 +1,13 @@
 package io.raftkit.system.swarm;
 
-import io.raftkit.RaftNode;
 import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Risk;
-import io.raftkit.model.Snapshot;
 import io.raftkit.system.swarm.Application.Logic;
 import io.raftkit.testkit.simulation.environment.Draw;
 import io.raftkit.testkit.simulation.environment.Machine;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Once version 2 is active, a further release changes the logic, and perhaps the types too. It is rolled out in a healthy
@@ -44,7 +41,6 @@ final class ThirdRelease extends Feature {
         if (logic == Logic.UNNUMBERED) {
             application.third = application.second;
         }
-        snapshotAll();
         swarm.commit(group, 3);
         swarm.operator.makeHealthy();
         boolean savesState = application.isOnDisk || swarm.world().config().snapshotEntries() < Long.MAX_VALUE;
@@ -57,7 +53,8 @@ final class ThirdRelease extends Feature {
         application.latest = 3;
         application.logic = logic;
         Replica first = anyOf(swarm.members(group)).orElseThrow();
-        deploy(first.machine, 3);
+        boolean isAtOnce = logic == Logic.DELETES_OLD_GUARD && random.nextBoolean(); // no peer then has a state to give
+        (isAtOnce ? swarm.world().machines().all() : List.of(first.machine)).forEach(machine -> deploy(machine, 3));
         if (hasTraffic) {
             swarm.commit(group, 2);
         }
@@ -72,7 +69,7 @@ final class ThirdRelease extends Feature {
             swarm.coverage.add(FeatureKind.THIRD_RELEASE);
         }
         swarm.operator.makeHealthy();
-        if (random.nextInt(3) == 0) {
+        if (!isAtOnce && random.nextInt(3) == 0) {
             deploy(first.machine, 2);
             swarm.operator.makeHealthy();
         }
@@ -86,21 +83,6 @@ final class ThirdRelease extends Feature {
         }
         swarm.operator.makeHealthy();
         Divergence.requireEqualStates(swarm);
-    }
-
-    /** As the page advises after a replay without a source, which the faults may have caused. */
-    private void snapshotAll() {
-        for (Group group : swarm.world().groups()) {
-            List<CompletableFuture<Snapshot>> snapshots = swarm.members(group).stream()
-                    .flatMap(member -> member.node().stream())
-                    .map(RaftNode::snapshot)
-                    .toList();
-            swarm.await(
-                    group,
-                    Operator.NO_DEAD_END,
-                    "a snapshot does not end",
-                    () -> snapshots.stream().allMatch(CompletableFuture::isDone));
-        }
     }
 
     private void deploy(Machine machine, int release) {

@@ -83,6 +83,9 @@ record VerifiedSnapshots(SnapshotStore store, Replica replica) implements Snapsh
         if (snapshot.equals(replica.corruptSnapshot) && replica.ofSnapshot.read()) {
             throw new IOException("the snapshot up to " + snapshot.index() + " is corrupt");
         }
+        if (replica.failsToOpen.getAsBoolean()) {
+            throw new IOException("the snapshot store is unavailable");
+        }
         return store.open(snapshot);
     }
 
