@@ -50,12 +50,14 @@ public final class DiskWorker {
             return recover(context);
         } finally {
             disk.unlock();
+            callbacks.run();
         }
     }
 
     private RecoveredLog recover(Context context) {
         try {
             RecoveredLog recovered = log.recover(context);
+            log.measure(preallocation, context); // the first write may already find no space
             queue.opened(context);
             markLater();
             return recovered;

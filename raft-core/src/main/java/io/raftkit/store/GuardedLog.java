@@ -84,6 +84,22 @@ public final class GuardedLog implements RiskSource, Verifiable {
         }
     }
 
+    /** The entry at the index of {@link WriteQueue#takePartialCompaction}; null if there is nothing to compact. */
+    @Nullable
+    LogId takePartialCompaction() throws IOException {
+        long index = queue.takePartialCompaction();
+        if (index == 0) {
+            return null;
+        }
+        content.lock();
+        try {
+            List<LogEntry> found = log.read(index - 1, index, Long.MAX_VALUE);
+            return found.isEmpty() ? null : found.get(0).id();
+        } finally {
+            content.unlock();
+        }
+    }
+
     void compact(LogId upTo) throws IOException {
         content.lock();
         try {
@@ -108,6 +124,11 @@ public final class GuardedLog implements RiskSource, Verifiable {
         if (log instanceof IdleMark marked) {
             marked.mark();
         }
+    }
+
+    /** See {@link Preallocation#measure}. Takes no lock: call it only while the log opens. */
+    void measure(Preallocation preallocation, Context context) {
+        preallocation.measure(space, context);
     }
 
     /** See {@link Preallocation#advance}. */

@@ -107,7 +107,11 @@ final class LogOverlay {
         }
     }
 
-    private long lastIndex() {
+    synchronized boolean isResetPending() {
+        return pendingReset != 0;
+    }
+
+    synchronized long lastIndex() {
         return cut + entries.size();
     }
 

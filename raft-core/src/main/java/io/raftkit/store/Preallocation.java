@@ -3,6 +3,7 @@ package io.raftkit.store;
 import io.raftkit.spi.LogStore.Context;
 import io.raftkit.spi.NoSpaceException;
 import java.io.IOException;
+import java.util.OptionalLong;
 
 /**
  * Lets the log prepare space for later writes, one part at a time, see {@link LogSpace#preallocate}.
@@ -64,16 +65,22 @@ final class Preallocation {
         state = next;
     }
 
-    private void measure(LogSpace log, Context context) {
+    /** Reports the free space, at most once a second. */
+    void measure(LogSpace log, Context context) {
         long now = context.disk().nanoTime();
         if (!isMeasured || now - measuredAt >= MEASURE_NANOS) {
             isMeasured = true;
             measuredAt = now;
-            try {
-                log.usableBytes().ifPresent(bytes -> space.measured(context, bytes));
-            } catch (IOException | RuntimeException e) { // report no space, so that the node keeps its log short
-                space.measured(context, 0);
-            }
+            usableBytes(log).ifPresent(bytes -> space.measured(context, bytes));
+        }
+    }
+
+    /** The free space; 0 after an exception, so that the node keeps its log short. */
+    static OptionalLong usableBytes(LogSpace log) {
+        try {
+            return log.usableBytes();
+        } catch (IOException | RuntimeException e) {
+            return OptionalLong.of(0);
         }
     }
 }

@@ -27,6 +27,7 @@ final class QueuedWrite extends CompletableFuture<Void> implements Runnable {
     private boolean truncates;
 
     private LogWrite write;
+    private long compactableTo;
 
     private DiskListener listener = DiskListener.NONE;
     private long syncNanos;
@@ -51,10 +52,19 @@ final class QueuedWrite extends CompletableFuture<Void> implements Runnable {
      * @throws IllegalArgumentException if it does not fit the log
      */
     void show(LogOverlay overlay, long number) {
+        compactableTo = Math.min(overlay.lastIndex(), reset == null ? write.truncateAfter() : reset.index() - 1);
         if (reset != null) {
             overlay.reset(number, reset);
         }
         truncates = overlay.write(number, write);
+    }
+
+    /**
+     * The highest index up to which the log may be compacted before this write. For a reset, it lies before the
+     * snapshot's last entry, where the old log may have another term.
+     */
+    long compactableTo() {
+        return compactableTo;
     }
 
     long bytes() {

@@ -139,11 +139,8 @@ final class SharedCommit {
             if (!view.equals(lastWriter)) {
                 view.queue.overlay().trim();
             }
-            LogId upTo = view.queue.takeCompaction(view.batch);
-            if (upTo != null) {
-                view.log.compact(upTo);
-                hasDropped = true;
-            }
+            hasDropped |= compact(view, view.queue.takeCompaction(view.batch));
+            hasDropped |= compact(view, view.log.takePartialCompaction());
             view.queue.endDrain();
             offer(view);
         }
@@ -152,6 +149,13 @@ final class SharedCommit {
             callbacks.add(() -> reports.synced(nanos));
         }
         return hasDropped;
+    }
+
+    private static boolean compact(SharedView view, @Nullable LogId upTo) throws IOException {
+        if (upTo != null) {
+            view.log.compact(upTo);
+        }
+        return upTo != null;
     }
 
     /** The out-of-space error on which replicas are waiting; null if none is waiting. */

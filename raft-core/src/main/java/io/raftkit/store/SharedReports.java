@@ -20,6 +20,9 @@ final class SharedReports implements DiskListener {
     private static final int REMINDERS = 128;
     private static final long REMINDER_NANOS = 500_000_000;
 
+    /** With less free space, a node with a state on disk applies only durable entries. */
+    private static final long AMPLE_BYTES = 1L << 30;
+
     private final SharedLog.Context host;
     private final DeferredCallbacks callbacks;
 
@@ -28,11 +31,21 @@ final class SharedReports implements DiskListener {
 
     private boolean isFull;
     private long remindedAt;
-    private volatile long usableBytes = -1;
+    private volatile long usableBytes;
 
-    SharedReports(SharedLog.Context host, DeferredCallbacks callbacks) {
+    /** Begins with this free space; -1 if it is unknown. */
+    SharedReports(SharedLog.Context host, DeferredCallbacks callbacks, long usableBytes) {
+        this.usableBytes = usableBytes;
         this.host = host;
         this.callbacks = callbacks;
+    }
+
+    /** Reports low free space to a replica before its first write, which may already find none. */
+    void opened(SharedView view) {
+        long bytes = usableBytes;
+        if (bytes >= 0 && bytes < AMPLE_BYTES) {
+            view.listener().usable(bytes);
+        }
     }
 
     /** Adds a replica. If the disk is full, queues a disk-full report for the replica and returns true. */

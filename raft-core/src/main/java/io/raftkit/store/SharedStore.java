@@ -60,7 +60,8 @@ public final class SharedStore implements RiskSource {
     public SharedStore(SharedDisk disk, SharedLog.Context host) {
         this.disk = disk;
         this.host = host;
-        this.reports = new SharedReports(host, callbacks);
+        this.reports = new SharedReports(
+                host, callbacks, Preallocation.usableBytes(disk).orElse(-1));
         this.reporting = new LogStore.Context(host.deployment(), host.self(), host.disk(), reports);
         this.commits = new SharedCommit(disk, reports, callbacks, host.disk());
         this.space = new DiskSpace(callbacks, this::retry);
@@ -209,6 +210,7 @@ public final class SharedStore implements RiskSource {
     /** Subscribes a recovered replica to reports about the disk. Throws if the store has failed or is closed. */
     void recovered(SharedView view) {
         checkUsable();
+        reports.opened(view);
         if (reports.add(view)) {
             host.disk().execute(callbacks::run);
         }

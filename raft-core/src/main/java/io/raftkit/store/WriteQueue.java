@@ -34,6 +34,12 @@ public final class WriteQueue {
     private long durableNumber;
     private @Nullable LogId compaction;
 
+    /** The highest index that was handed out for a compaction. */
+    private long compactedTo;
+
+    /** Whether a compaction or reset was queued since the last {@link #takePartialCompaction}. */
+    private boolean mayFreeMore;
+
     /** Why the first queued write waits; null if it does not. */
     private @Nullable NoSpaceException shortage;
 
@@ -74,6 +80,8 @@ public final class WriteQueue {
         writes.add(write);
         if (write.isReset()) {
             compaction = null; // the reset has removed those entries
+            compactedTo = Math.min(compactedTo, write.compactableTo());
+            mayFreeMore = true;
         }
         return write;
     }
@@ -82,6 +90,7 @@ public final class WriteQueue {
     public synchronized void compact(LogId upTo) {
         if (acceptsWrites() && overlay.compact(upTo)) {
             compaction = upTo;
+            mayFreeMore = true;
         }
     }
 
@@ -96,7 +105,8 @@ public final class WriteQueue {
      */
     synchronized boolean claimDrain(boolean isPreallocationDue) {
         boolean isWritable = shortage == null && (!writes.isEmpty() || isPreallocationDue);
-        boolean isDue = !isDrainScheduled && acceptsWrites() && (isWritable || isCompactable(durableNumber));
+        boolean hasWork = isWritable || mayFreeMore || isCompactable(durableNumber);
+        boolean isDue = !isDrainScheduled && acceptsWrites() && hasWork;
         isDrainScheduled |= isDue;
         return isDue;
     }
@@ -124,9 +134,35 @@ public final class WriteQueue {
         if (!isCompactable(durableNumber + batch.applied())) {
             return null;
         }
-        LogId taken = compaction;
+        LogId taken = Objects.requireNonNull(compaction);
         compaction = null;
+        compactedTo = taken.index();
         return taken;
+    }
+
+    /**
+     * Returns the index up to which the log can be compacted now, while the rest of a compaction or reset waits for
+     * queued writes; 0 if there is nothing new to compact. Those writes may need the space that this frees.
+     *
+     * <pre>
+     *   durable     1 2 3 4 5
+     *   queued                6 7 8      compact(7): up to 5 now, and up to 7 once that is written
+     * </pre>
+     *
+     * <p>Call it between batches: each write must be either durable or in the queue.
+     */
+    synchronized long takePartialCompaction() {
+        mayFreeMore = false;
+        boolean isHeldUp =
+                overlay.isResetPending() ? shortage != null : compaction != null && !isCompactable(durableNumber);
+        long index = isHeldUp
+                ? writes.stream().mapToLong(QueuedWrite::compactableTo).min().orElse(0)
+                : 0;
+        if (index <= compactedTo) {
+            return 0;
+        }
+        compactedTo = index;
+        return index;
     }
 
     /** Whether a compaction is pending, and can run after the write with the sequence number {@code number}. */

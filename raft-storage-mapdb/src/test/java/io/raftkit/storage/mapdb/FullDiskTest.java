@@ -139,6 +139,21 @@ class FullDiskTest {
         assertThat(durable()).isGreaterThan(before);
     }
 
+    @Test
+    void aCompactionUpToAWaitingEntryFreesTheDisk() {
+        log.disk.free(Long.MAX_VALUE);
+        log.disk.capacity(directory, 4 * 1024);
+        append(100);
+        assertThat(durable()).isLessThan(50);
+
+        log.store().compact(new LogId(1, 99));
+        log.loop.runAll();
+
+        assertThat(durable()).isEqualTo(100);
+        log.reopen();
+        assertThat(log.recovered().lastIndex()).isEqualTo(100);
+    }
+
     /** The entry needs a new segment, and the reset that is queued before it frees the space. */
     private CompletionStage<Void> resetAndAppendOnAFullDisk() {
         log.disk.free(Long.MAX_VALUE);

@@ -179,6 +179,35 @@ class SharedSpaceTest {
     }
 
     @Test
+    void aCompactionOrResetBehindWaitingEntriesFreesTheDiskForAllReplicas() {
+        for (boolean resets : new boolean[] {false, true}) {
+            disk = new SharedHarness(SEGMENT).start();
+            disk.files.limit(5L * SEGMENT + SMALL_FILES);
+            View idle = createIdle(10);
+            View busy = disk.create(BUSY);
+            List<CompletableFuture<Void>> writes = entries(1, 400, 300).stream()
+                    .map(entry -> busy.append(List.of(entry)))
+                    .toList();
+            disk.loop.runAll();
+            CompletableFuture<Void> waiting = idle.append(entries(11, 40, 100));
+            disk.loop.runAll();
+            assertThat(waiting).isNotDone();
+
+            if (resets) {
+                var unused = busy.store().reset(new LogId(2, 500));
+            } else {
+                busy.store().compact(new LogId(1, 400));
+            }
+            disk.loop.runAll();
+
+            assertThat(waiting).isCompleted();
+            assertThat(writes.get(399)).isCompleted();
+            disk.log().close();
+            checkIdle(40);
+        }
+    }
+
+    @Test
     void removingAReplicaFreesAFullDisk() {
         disk.start().files.limit(5L * SEGMENT + SMALL_FILES);
         View idle = createIdle(10);

@@ -15,7 +15,7 @@ import org.mapdb.volume.VolumeFactory;
 
 /** Runs the hosts of a seed on the shipped shared log, with the classes of its own class loader. */
 public final class HostSeedRunner implements LongConsumer {
-    private static final int SEGMENT_BYTES = 4096;
+    static final int SEGMENT_BYTES = 4096;
 
     /** Three segments, and the files that identify the log. */
     private static final long SPARE_BYTES = 3 * SEGMENT_BYTES + 1024;
@@ -27,6 +27,11 @@ public final class HostSeedRunner implements LongConsumer {
     }
 
     private static SharedLog open(Path directory) {
+        return MapDbSharedLog.open(directory, options(directory));
+    }
+
+    /** Small segments, on the file system of {@code directory}. */
+    static MapDbOptions options(Path directory) {
         VolumeFactory volumes = new VolumeFactory() {
             @Override
             public Volume makeVolume(
@@ -44,8 +49,6 @@ public final class HostSeedRunner implements LongConsumer {
                 return true;
             }
         };
-        return MapDbSharedLog.open(
-                directory,
-                MapDbOptions.defaults().withSegmentBytes(SEGMENT_BYTES).withVolumes(volumes));
+        return MapDbOptions.defaults().withSegmentBytes(SEGMENT_BYTES).withVolumes(volumes);
     }
 }

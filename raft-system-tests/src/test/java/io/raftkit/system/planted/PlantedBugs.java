@@ -31,6 +31,7 @@ final class PlantedBugs {
     static final Path HOSTS = Path.of("src/test/resources/planted/hosts");
     static final Path JOBS = Path.of("src/test/resources/planted/jobs");
     static final Path FEATURES = Path.of("src/test/resources/planted/features");
+    static final Path DISKS = Path.of("src/test/resources/planted/disks");
 
     /** A search for a rare bug could take an hour in every build, until someone pins a new seed. */
     private static final int SEEDS_AFTER_STALE_PIN = 300;
@@ -73,7 +74,7 @@ final class PlantedBugs {
     }
 
     private static boolean exists(String name) {
-        return Stream.of(CORE, COORDINATION, HOSTS, JOBS, FEATURES)
+        return Stream.of(CORE, COORDINATION, HOSTS, JOBS, FEATURES, DISKS)
                 .anyMatch(folder -> Files.exists(folder.resolve(name + ".bug")));
     }
 

@@ -39,6 +39,7 @@ public final class MachineFaults {
     private long hungUntil;
     private boolean hangsForGood;
     private long fullUntil;
+    private long logCapacity = Long.MAX_VALUE;
     private boolean syncFails;
     private boolean userStoreAffected;
     private double snapshotFailureRate;
@@ -75,6 +76,11 @@ public final class MachineFaults {
     /** The disk is full until {@code until}. */
     public void fill(long until) {
         fullUntil = until;
+    }
+
+    /** Gives the disk of a log store under test a fixed size, which {@link #heal} does not change. */
+    public void limitLog(long bytes) {
+        logCapacity = bytes;
     }
 
     /** The next sync fails. */
@@ -187,7 +193,7 @@ public final class MachineFaults {
     /** Runs a task of a store while its file system shows the current faults: no space, or a sync that fails. */
     void runOn(CrashFileSystem files, Runnable task) {
         boolean isFull = isFull();
-        files.limit(isFull ? files.used() : Long.MAX_VALUE);
+        files.limit(isFull ? files.used() : logCapacity);
         files.failSyncAfter(syncFails ? 0 : NO_SYNC);
         long failedBefore = files.failedSyncs();
         try {

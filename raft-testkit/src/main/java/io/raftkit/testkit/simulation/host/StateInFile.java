@@ -27,11 +27,18 @@ public final class StateInFile implements DurableStateMachine {
 
     private final StateMachine machine;
     private final Path directory;
+    private final int commandsPerCommit;
     private Bytes position = Bytes.EMPTY;
     private int uncommitted;
 
     /** Restores {@code machine} from the state file in {@code directory}, if there is one. */
     public StateInFile(StateMachine machine, Path directory) {
+        this(machine, directory, COMMANDS_PER_COMMIT);
+    }
+
+    /** A state that asks for a commit after this many commands. */
+    public StateInFile(StateMachine machine, Path directory, int commandsPerCommit) {
+        this.commandsPerCommit = commandsPerCommit;
         this.machine = machine;
         this.directory = directory;
         if (Files.exists(file())) {
@@ -55,7 +62,7 @@ public final class StateInFile implements DurableStateMachine {
 
     @Override
     public boolean isCommitDue() {
-        return uncommitted >= COMMANDS_PER_COMMIT;
+        return uncommitted >= commandsPerCommit;
     }
 
     @Override
