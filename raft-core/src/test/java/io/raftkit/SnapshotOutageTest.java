@@ -60,7 +60,7 @@ class SnapshotOutageTest {
                 case NONE -> super.open(snapshot);
                 case OPEN, OPEN_AND_LIST, UNLISTED -> throw new IOException("status 503");
                 case UNCHECKED -> throw new IllegalStateException("status 503");
-                case MISSING -> throw new NoSuchFileException("snapshot");
+                case MISSING -> throw new IOException("cannot download it", new NoSuchFileException("snapshot"));
                 case CORRUPT -> Bytes.wrap(truncated.readAllBytes()).asInputStream();
                 case STREAM -> truncated;
             };

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
 import java.util.function.UnaryOperator;
@@ -492,6 +493,26 @@ class ChangedLogicTest extends DepositVersions {
 
         assertAllHave(15);
         assertThat(calls).containsExactly("restore");
+    }
+
+    @Test
+    void snapshotOfTheActivationIsRetriedAfterAFailedCapture() {
+        ids = List.of("n1");
+        begin(PLAIN, new Plain.Deposit(10));
+        crash("n1");
+        AtomicBoolean fails = new AtomicBoolean(true);
+        capturing(target -> {
+            if (fails.get()) {
+                throw new IOException("no room for a temporary file");
+            }
+            target.write(1);
+        });
+        startAll(PLAIN, 2);
+        cluster.pass(VirtualCluster.ELECTION_TIMEOUT);
+
+        fails.set(false);
+
+        cluster.await(() -> store("n1").latest().isPresent());
     }
 
     @Test

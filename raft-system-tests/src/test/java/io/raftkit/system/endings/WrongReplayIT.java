@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
-/** Follows "Repair a wrong replay" in VERSIONS.md on a single server, which crashed before an unguarded release. */
+/** Follows "Repair a wrong replay" in RECOVERY.md on a single server, which crashed before an unguarded release. */
 @Tag("full")
 class WrongReplayIT {
     private static final int SALES = 50_000;
