@@ -5,14 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkit.RaftNode;
 import io.raftkit.error.DiskFullException;
 import io.raftkit.error.RaftException;
+import io.raftkit.fixtures.BareSnapshotStore;
 import io.raftkit.fixtures.Echo;
 import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.fixtures.VirtualLoop;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RecoveredLog;
+import io.raftkit.model.SnapshotMetadata;
 import io.raftkit.spi.DiskListener;
 import io.raftkit.spi.NodeListener;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +23,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -124,6 +128,35 @@ class FullDiskTest {
         assertThat(soon(leader().propose(COMMAND))).isCompletedWithValue(COMMAND);
         assertThat(events).containsExactly("n1 is full", "n1 has room");
         assertThat(leader().failure()).isEmpty();
+    }
+
+    @Test
+    void fullDiskGetsAnotherSnapshotAfterAFailedOneWithoutFurtherEntries() {
+        FillableLog log = new FillableLog();
+        AtomicBoolean failsOnce = new AtomicBoolean();
+        RaftNode node = cluster.start(
+                "n1",
+                builder -> builder.members("n1=n1").log(log).snapshots(new BareSnapshotStore() {
+                    @Override
+                    public Writer begin(SnapshotMetadata metadata) throws IOException {
+                        if (failsOnce.getAndSet(false)) {
+                            throw new IOException("status 503");
+                        }
+                        return super.begin(metadata);
+                    }
+                }));
+        loop.runFor(5 * SECOND);
+        cluster.get(node.snapshot());
+        long last = cluster.get(node.apply(COMMAND)).index();
+        failsOnce.set(true);
+
+        for (int i = 0; i < 30; i++) {
+            log.listener.full();
+            loop.runFor(SECOND);
+        }
+
+        assertThat(failsOnce).isFalse();
+        assertThat(node.status().firstIndex()).isEqualTo(last + 1);
     }
 
     @Test
