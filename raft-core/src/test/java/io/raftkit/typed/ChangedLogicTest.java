@@ -375,6 +375,8 @@ class ChangedLogicTest extends DepositVersions {
 
         assertAllHave(10);
         assertThat(balance("n4")).isEqualTo(10);
+        assertThat(cluster.node("n3").status().snapshotIndex())
+                .isEqualTo(store("n3").latest().orElseThrow().index());
     }
 
     @ParameterizedTest
