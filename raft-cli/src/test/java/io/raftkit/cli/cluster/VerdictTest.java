@@ -126,6 +126,22 @@ class VerdictTest {
     }
 
     @Test
+    void learnerCannotStopIfItsPromotionWouldThenCostTheMajority() {
+        Member learner = Member.joining(Endpoint.parse("d=d:1"), Suffrage.LEARNER);
+
+        assertThat(objection(working(voters("a").with(learner), "a", "d"), "d", 7))
+                .contains("learner");
+        assertThat(objection(working(voters("a", "b", "c").with(learner), "a", "b", "d"), "d", 7))
+                .contains("learner");
+        assertThat(objection(working(voters("a", "b", "c").with(learner), "a", "b", "c", "d"), "d", 7))
+                .isEmpty();
+        assertThat(objection(working(voters("a", "b").with(learner), "a", "b", "d"), "d", 7))
+                .isEmpty();
+        assertThat(objection(working(voters("a").with(learner.with(Suffrage.OBSERVER)), "a", "d"), "d", 7))
+                .isEmpty();
+    }
+
+    @Test
     void votersThatLagAndLearnersDoNotCount() {
         Configuration withLearner = voters("a", "b").with(Member.joining(Endpoint.parse("c=c:1"), Suffrage.LEARNER));
 

@@ -10,6 +10,7 @@ import io.raftkit.model.NodeGauges;
 import io.raftkit.model.NodeHealth.Cause;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.Suffrage;
 import io.raftkit.server.ui.NodeView;
 import io.raftkit.testkit.simulation.host.HostWorld;
 import java.util.List;
@@ -152,8 +153,13 @@ final class Verdicts {
                 replica -> replica.node().filter(DivergenceRepair::isOutvoted).isPresent();
         boolean hasOutvoted = running.stream().anyMatch(isOutvoted);
         for (Replica replica : running) {
-            boolean canStop =
-                    (tolerated > 0 || !committed.isVoter(replica.id())) && (!hasOutvoted || isOutvoted.test(replica));
+            boolean isLearner = committed
+                    .member(replica.id())
+                    .filter(member -> member.suffrage() == Suffrage.LEARNER)
+                    .isPresent();
+            boolean mayRaiseMajority = isLearner && committed.voters().size() % 2 == 1;
+            boolean canStop = (tolerated > 0 || !(committed.isVoter(replica.id()) || mayRaiseMajority))
+                    && (!hasOutvoted || isOutvoted.test(replica));
             Optional<String> objection = Verdict.objectionToStop(replica.id(), Map.of("the group", verdict), name -> 0);
             if (objection.isEmpty() != canStop) {
                 return Optional.of(replica.id()
