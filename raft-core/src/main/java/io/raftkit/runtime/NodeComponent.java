@@ -16,6 +16,7 @@ import io.raftkit.runtime.health.HealthCheck;
 import io.raftkit.runtime.health.RiskCheck;
 import io.raftkit.runtime.membership.ClientAddresses;
 import io.raftkit.runtime.membership.ForeignClusterDetector;
+import io.raftkit.runtime.node.NodeLog;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
@@ -57,6 +58,8 @@ interface NodeComponent extends StartedNode {
     ClientAddresses clientAddresses();
 
     Applier applier();
+
+    NodeLog nodeLog();
 
     Checkpoint checkpoint();
 

@@ -37,7 +37,10 @@ public final class WriteQueue {
     /** The highest index that was handed out for a compaction. */
     private long compactedTo;
 
-    /** Whether a compaction or reset was queued since the last {@link #takePartialCompaction}. */
+    /** The highest index up to which a compaction was requested. Unlike {@link #compaction}, it outlasts a reset. */
+    private long requestedTo;
+
+    /** Whether a compaction was requested since the last {@link #takePartialCompaction}. */
     private boolean mayFreeMore;
 
     /** Why the first queued write waits; null if it does not. */
@@ -81,16 +84,19 @@ public final class WriteQueue {
         if (write.isReset()) {
             compaction = null; // the reset has removed those entries
             compactedTo = Math.min(compactedTo, write.compactableTo());
-            mayFreeMore = true;
+            requestedTo = Math.min(requestedTo, write.compactableTo());
         }
         return write;
     }
 
     /** Queues a compaction in place of an earlier one, see {@link LogStore#compact}. */
     public synchronized void compact(LogId upTo) {
-        if (acceptsWrites() && overlay.compact(upTo)) {
-            compaction = upTo;
-            mayFreeMore = true;
+        if (acceptsWrites()) {
+            if (overlay.compact(upTo)) {
+                compaction = upTo;
+            }
+            mayFreeMore |= upTo.index() > requestedTo;
+            requestedTo = Math.max(requestedTo, upTo.index());
         }
     }
 
@@ -141,7 +147,7 @@ public final class WriteQueue {
     }
 
     /**
-     * Returns the index up to which the log can be compacted now, while the rest of a compaction or reset waits for
+     * Returns the index up to which the log can be compacted now, while the rest of a compaction waits for
      * queued writes; 0 if there is nothing new to compact. Those writes may need the space that this frees.
      *
      * <pre>
@@ -155,9 +161,8 @@ public final class WriteQueue {
         mayFreeMore = false;
         boolean isHeldUp =
                 overlay.isResetPending() ? shortage != null : compaction != null && !isCompactable(durableNumber);
-        long index = isHeldUp
-                ? writes.stream().mapToLong(QueuedWrite::compactableTo).min().orElse(0)
-                : 0;
+        long index =
+                isHeldUp ? writes.stream().mapToLong(QueuedWrite::compactableTo).reduce(requestedTo, Math::min) : 0;
         if (index <= compactedTo) {
             return 0;
         }

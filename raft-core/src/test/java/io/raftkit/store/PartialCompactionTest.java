@@ -68,9 +68,22 @@ class PartialCompactionTest {
     }
 
     @Test
-    void aResetFreesSpaceForTheWritesBeforeIt() {
+    void aResetKeepsAnEarlierCompactionButFreesNothingItself() {
+        fillWith(2);
+
+        store.compact(new LogId(1, 1));
+        store.reset(new LogId(2, 9));
+        log.duringCompaction = () -> {};
+        disk.runAll();
+
+        assertThat(changes()).containsExactly("compact 1@1");
+    }
+
+    @Test
+    void aCompactionUpToAResetFreesSpaceForTheWritesBeforeIt() {
         fillWith(2);
         CompletionStage<Void> reset = store.reset(new LogId(2, 9));
+        store.compact(new LogId(2, 9));
         disk.runAll();
         assertThat(reset).isCompleted();
         assertThat(changes()).containsExactly("compact 2@1", "append [3]", "compact 3@1", "reset 9@2");
@@ -80,6 +93,7 @@ class PartialCompactionTest {
     void aWaitingResetFreesOnlyEntriesBeforeItsOwn() {
         fillWith(4);
         store.reset(new LogId(2, 3));
+        store.compact(new LogId(2, 3));
         disk.runAll();
         assertThat(changes()).containsExactly("compact 2@1", "append [5]");
     }

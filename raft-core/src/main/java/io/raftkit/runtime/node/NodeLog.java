@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /** The log: all entries in the store, and the most recent ones on the heap as well. */
 @NodeScope
@@ -22,6 +24,10 @@ public final class NodeLog {
     private volatile long baseIndex;
 
     private CompletionStage<Void> lastWrite = CompletableFuture.completedFuture(null);
+
+    private record Reset(LogId lastIncluded, CompletableFuture<Void> durable) {}
+
+    private volatile @Nullable Reset lastReset;
 
     @Inject
     public NodeLog(LogStore store, RecoveredLog recovered, NodeSettings settings) {
@@ -54,7 +60,24 @@ public final class NodeLog {
     public CompletionStage<Void> reset(LogId lastIncluded) {
         baseIndex = lastIncluded.index();
         tail.clear();
-        return store.reset(lastIncluded);
+        CompletionStage<Void> durable = store.reset(lastIncluded);
+        lastReset = new Reset(lastIncluded, durable.toCompletableFuture());
+        return durable;
+    }
+
+    /**
+     * Lets the store delete the entries that a waiting reset will remove, because the writes before that reset may need
+     * their space. From any thread; the store is called on the {@code raft} loop.
+     */
+    public void compactAheadOfReset(Executor raft) {
+        Reset reset = lastReset;
+        if (reset != null && !reset.durable().isDone()) {
+            raft.execute(() -> {
+                if (baseIndex == reset.lastIncluded().index()) { // otherwise a later request includes this one
+                    store.compact(reset.lastIncluded());
+                }
+            });
+        }
     }
 
     /** Removes the entries up to {@code upTo}, which a snapshot contains. */

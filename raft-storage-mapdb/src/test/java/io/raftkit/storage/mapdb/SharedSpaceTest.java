@@ -195,6 +195,7 @@ class SharedSpaceTest {
 
             if (resets) {
                 var unused = busy.store().reset(new LogId(2, 500));
+                busy.store().compact(new LogId(2, 500));
             } else {
                 busy.store().compact(new LogId(1, 400));
             }

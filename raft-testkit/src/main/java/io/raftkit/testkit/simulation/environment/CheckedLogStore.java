@@ -110,7 +110,6 @@ final class CheckedLogStore implements LogStore, RiskSource {
             return store.reset(lastIncluded);
         }
         context.observers().reset(view, lastIncluded);
-        compacted = Math.max(compacted, lastIncluded.index() - 1); // see LogStore.reset
         Change change =
                 new Change(++lastNumber, null, lastIncluded, context.hashes().at(lastIncluded));
         return track(store.reset(lastIncluded), change);
