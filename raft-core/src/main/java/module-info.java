@@ -38,6 +38,12 @@ module io.raftkit.core {
             io.raftkit.server;
     exports io.raftkit.machines to
             io.raftkit.client;
+    exports io.raftkit.phrases to
+            io.raftkit.cli,
+            io.raftkit.client,
+            io.raftkit.coordination,
+            io.raftkit.server,
+            io.raftkit.transport.netty;
     exports io.raftkit.runtime.startup to
             io.raftkit.cli,
             io.raftkit.server;

@@ -16,6 +16,7 @@ import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.Risk;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -66,6 +67,8 @@ final class HostSteps extends LocalHost {
         }
         NodeStatus status = replica.node().monitor().status();
         NodeHealth health = replica.node().monitor().health();
+        boolean differs =
+                replica.node().monitor().risks().stream().anyMatch(risk -> risk.kind() == Risk.Kind.REPLICAS_DIFFER);
         return new ReplicaFacts(
                         group,
                         replica.node().incarnation(),
@@ -73,6 +76,8 @@ final class HostSteps extends LocalHost {
                         health.reason(),
                         status.configuration().clusterId())
                 .withCause(health.cause())
+                .withDifference(
+                        differs, health.isLive() && replica.node().monitor().isOutvoted())
                 .withFirstMembers(firstMembers(group))
                 .asSpare(replica.node().monitor().isSpareIn(status.configuration()))
                 .asMoving(placement.isMoving(group))

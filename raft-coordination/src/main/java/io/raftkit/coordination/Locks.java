@@ -4,6 +4,7 @@ import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.NodeStoppedException;
 import io.raftkit.error.OutcomeUnknownException;
 import io.raftkit.model.Bytes;
+import io.raftkit.phrases.Phrase;
 import io.raftkit.spi.RequestFuture;
 import io.raftkit.spi.SessionLink;
 import java.time.Duration;
@@ -59,7 +60,7 @@ public final class Locks {
         return list(prefix, prefix, 0, new ArrayList<>()).exceptionally(failure -> {
             Throwable cause = Failures.cause(failure);
             if (cause instanceof InvalidRequestException
-                    && String.valueOf(cause.getMessage()).contains("does not know the query")) {
+                    && Phrase.UNKNOWN_QUERY.isIn(String.valueOf(cause.getMessage()))) {
                 throw new InvalidRequestException("this server cannot list locks: upgrade it, or ask another one");
             }
             throw new CompletionException(cause);

@@ -8,6 +8,7 @@ import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.ServerRole;
+import io.raftkit.phrases.Phrase;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param isMoving whether its host has begun a move of the group that has not ended, or is the target of one
  * @param cause the name of its {@link NodeHealth.Cause} in lower case; empty if the host does not report it
  * @param isOutvoted whether the replica's state has diverged from that of a majority
+ * @param reportsDifference whether the replica knows that any replicas of its group differ
  */
 public record ReplicaFacts(
         GroupId group,
@@ -37,18 +39,21 @@ public record ReplicaFacts(
         boolean isSpare,
         boolean isMoving,
         String cause,
-        boolean isOutvoted) {
+        boolean isOutvoted,
+        boolean reportsDifference) {
     /** Problem texts are truncated to this length, so that a report of 10,000 failed replicas fits into one frame. */
     private static final int MAX_PROBLEM_CHARACTERS = 400;
 
     public ReplicaFacts {
+        // Hosts of earlier releases lack these fields.
         isOutvoted |= saysOutvoted(problem);
+        reportsDifference |= isOutvoted || cause.equals("replicas_differ") || saysDifference(problem);
         problem = problem.substring(0, Math.min(problem.length(), MAX_PROBLEM_CHARACTERS));
     }
 
     public ReplicaFacts(
             GroupId group, Incarnation incarnation, @Nullable NodeStatus status, String problem, ClusterId cluster) {
-        this(group, incarnation, status, problem, cluster, List.of(), 0, false, false, "", false);
+        this(group, incarnation, status, problem, cluster, List.of(), 0, false, false, "", false, false);
     }
 
     public ReplicaFacts(GroupId group, Incarnation incarnation, @Nullable NodeStatus status, String problem) {
@@ -62,7 +67,30 @@ public record ReplicaFacts(
 
     /** Whether the reason of a node's health says that this node is outvoted. Releases since 0.4.0 use these words. */
     public static boolean saysOutvoted(String reason) {
-        return reason.contains(" is outvoted, so it is not ready");
+        return Phrase.OUTVOTED.isIn(reason);
+    }
+
+    /** Whether the reason of a node's health says that replicas differ. Only for servers that send no such field. */
+    public static boolean saysDifference(String reason) {
+        return Phrase.RESULTS_DIFFER.isIn(reason)
+                || Phrase.STATES_DIFFER.isIn(reason)
+                || Phrase.INITIAL_STATES_DIFFER.isIn(reason);
+    }
+
+    public ReplicaFacts withDifference(boolean reported, boolean outvoted) {
+        return new ReplicaFacts(
+                group,
+                incarnation,
+                status,
+                problem,
+                cluster,
+                firstMembers,
+                lastTerm,
+                isSpare,
+                isMoving,
+                cause,
+                outvoted,
+                reported);
     }
 
     public ReplicaFacts withCause(NodeHealth.Cause value) {
@@ -78,12 +106,24 @@ public record ReplicaFacts(
                 isSpare,
                 isMoving,
                 label,
-                isOutvoted);
+                isOutvoted,
+                reportsDifference);
     }
 
     public ReplicaFacts withLastTerm(long term) {
         return new ReplicaFacts(
-                group, incarnation, status, problem, cluster, firstMembers, term, isSpare, isMoving, cause, isOutvoted);
+                group,
+                incarnation,
+                status,
+                problem,
+                cluster,
+                firstMembers,
+                term,
+                isSpare,
+                isMoving,
+                cause,
+                isOutvoted,
+                reportsDifference);
     }
 
     public ReplicaFacts asSpare(boolean value) {
@@ -98,7 +138,8 @@ public record ReplicaFacts(
                 value,
                 isMoving,
                 cause,
-                isOutvoted);
+                isOutvoted,
+                reportsDifference);
     }
 
     public ReplicaFacts asMoving(boolean value) {
@@ -113,7 +154,8 @@ public record ReplicaFacts(
                 isSpare,
                 value,
                 cause,
-                isOutvoted);
+                isOutvoted,
+                reportsDifference);
     }
 
     /** Returns these facts with the initial members, or unchanged if the replica is stopped or has a configuration. */
@@ -131,7 +173,8 @@ public record ReplicaFacts(
                         isSpare,
                         isMoving,
                         cause,
-                        isOutvoted);
+                        isOutvoted,
+                        reportsDifference);
     }
 
     /** The sorted ids of the members in the replica's configuration; none if the replica does not run. */

@@ -101,6 +101,11 @@ public final class NodeMonitor {
                 : started.healthCheck().of(started.status());
     }
 
+    /** Whether the node's state has diverged from that of a majority. */
+    public boolean isOutvoted() {
+        return started().healthCheck().isOutvoted();
+    }
+
     /** See {@code RaftNode.toleratedFailures}. */
     public OptionalInt toleratedFailures() {
         return started().gauges().toleratedFailures(status(), health());

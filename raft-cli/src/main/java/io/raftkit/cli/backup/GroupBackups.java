@@ -5,6 +5,7 @@ import io.raftkit.cli.cluster.Deployment;
 import io.raftkit.cli.cluster.HostsAccess;
 import io.raftkit.cli.cluster.LostHosts;
 import io.raftkit.client.jobs.SurveyedGroup;
+import io.raftkit.deployment.ReplicaFacts;
 import io.raftkit.error.RaftException;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.GroupId;
@@ -79,12 +80,8 @@ final class GroupBackups {
         return 0;
     }
 
-    /** Whether a replica reports divergence. Matches the health text, whose wording is the same in all releases. */
     static boolean differs(SurveyedGroup group) {
-        return group.replicas().values().stream()
-                .anyMatch(replica -> replica.problem().contains(" in the results or events of ")
-                        || replica.problem().contains(" in its declared state at ")
-                        || replica.problem().contains(" began with different data"));
+        return group.replicas().values().stream().anyMatch(ReplicaFacts::reportsDifference);
     }
 
     static SnapshotStream open(HostsAccess hosts, SurveyedGroup group) throws IOException {

@@ -11,6 +11,7 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
+import io.raftkit.phrases.Phrase;
 import io.raftkit.server.setup.ErrorText;
 import io.raftkit.spi.SnapshotStream;
 import java.io.DataInputStream;
@@ -192,10 +193,10 @@ final class HttpAccess implements ClusterAccess {
 
     /** Infers the code from the message, because servers before 0.4.0 send no codes. */
     private static @Nullable FailureCode codeOfEarlierRelease(String reason) {
-        if (reason.contains("on a host of groups")) {
+        if (Phrase.GROUP_NEEDED.isIn(reason)) {
             return FailureCode.GROUP_NEEDED;
         }
-        return reason.contains("does not know the HTTP address") ? FailureCode.NO_ADDRESS : null;
+        return Phrase.NO_ADDRESS.isIn(reason) ? FailureCode.NO_ADDRESS : null;
     }
 
     JsonNode get(String path) throws IOException {
@@ -402,7 +403,7 @@ final class HttpAccess implements ClusterAccess {
     public String takeSnapshot() throws IOException {
         HttpResponse<String> response = exchange("POST", "/snapshot", "");
         String answer = response.body().strip();
-        if (!isComplete(response) || answer.startsWith("it is being written")) { // old releases answer 200
+        if (!isComplete(response) || Phrase.SNAPSHOT_UNDER_WAY.begins(answer)) { // old releases answer 200
             throw new IOException("the snapshot is not complete: " + answer);
         }
         return answer;

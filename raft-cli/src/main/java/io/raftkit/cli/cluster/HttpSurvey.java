@@ -11,6 +11,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.ServerRole;
+import io.raftkit.phrases.Phrase;
 import io.raftkit.server.setup.ErrorText;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -35,8 +36,6 @@ import java.util.stream.Stream;
  * discovered ones. Not modified after construction.
  */
 final class HttpSurvey {
-    private static final String NEEDS_HTTPS = "this port uses TLS";
-
     private static final String NO_HTTP = "its HTTP address is not known";
 
     private final Map<NodeId, HttpAccess> servers = new LinkedHashMap<>();
@@ -145,7 +144,7 @@ final class HttpSurvey {
             throw new IOException(String.join("; ", failures.values()));
         }
         failures.forEach((id, reason) -> {
-            if (reason.contains(NEEDS_HTTPS)) {
+            if (Phrase.NEEDS_HTTPS.isIn(reason)) {
                 forwardedFacts(id).ifPresent(answers::add);
             }
         });

@@ -4,6 +4,7 @@ import io.raftkit.client.jobs.SurveyedGroup;
 import io.raftkit.deployment.ReplicaFacts;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.ServerRole;
+import io.raftkit.phrases.Phrase;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -18,7 +19,8 @@ import java.util.regex.Pattern;
  */
 final class MixedClusters {
     /** Matches the error when a client and a server belong to different clusters. Captures the cluster id. */
-    private static final Pattern REFUSAL = Pattern.compile("belongs to the cluster ([-\\p{XDigit}]{36}), not to");
+    private static final Pattern REFUSAL =
+            Pattern.compile(Phrase.SERVER_OF_CLUSTER + "([-\\p{XDigit}]{36})" + Phrase.NOT_EXPECTED);
 
     private MixedClusters() {}
 

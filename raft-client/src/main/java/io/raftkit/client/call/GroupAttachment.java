@@ -15,6 +15,7 @@ import io.raftkit.error.UnreachableException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
+import io.raftkit.phrases.Phrase;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -365,7 +366,7 @@ public final class GroupAttachment {
         cluster = named;
         boolean isAccepted = servers.choice().accepts(server.id(), named);
         if (!isAccepted && host != null) {
-            String reason = "it belongs to the cluster " + named + ", not to " + servers.cluster();
+            String reason = "it" + Phrase.SERVER_OF_CLUSTER + named + Phrase.NOT_EXPECTED + "to " + servers.cluster();
             servers.log().warnOnce("group " + group() + " does not use " + name(), reason);
             host.detach(this, Remedy.NEW_CLIENT, reason);
         }

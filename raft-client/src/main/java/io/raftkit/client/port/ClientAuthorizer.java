@@ -16,6 +16,7 @@ import io.raftkit.error.InvalidRequestException;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Risk;
+import io.raftkit.phrases.Phrase;
 import io.raftkit.spi.RiskSource;
 import java.net.SocketAddress;
 import java.util.List;
@@ -121,12 +122,15 @@ public final class ClientAuthorizer implements RiskSource {
             refusal = new Refusal(
                     Remedy.RIGHT_TOKEN, hello.token().isEmpty() ? "it needs a token" : "the token is wrong" + hint);
         } else if (!hello.server().equals(server) && !hello.acceptsAnyServer()) {
-            refusal = new Refusal(Remedy.ANOTHER_SERVER, "this is " + server + ", not " + hello.server());
+            refusal = new Refusal(
+                    Remedy.ANOTHER_SERVER, Phrase.OTHER_SERVER + server.value() + Phrase.NOT_EXPECTED + hello.server());
         } else if (!hello.cluster().equals(ClusterId.NONE)
                 && !cluster.equals(ClusterId.NONE)
                 && !hello.cluster().equals(cluster)) {
             refusal = new Refusal(
-                    Remedy.NEW_CLIENT, server + " belongs to the cluster " + cluster + ", not to " + hello.cluster());
+                    Remedy.NEW_CLIENT,
+                    server.value() + Phrase.SERVER_OF_CLUSTER + cluster + Phrase.NOT_EXPECTED + "to "
+                            + hello.cluster());
         } else {
             return Optional.empty();
         }

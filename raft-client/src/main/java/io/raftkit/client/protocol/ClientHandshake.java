@@ -3,6 +3,7 @@ package io.raftkit.client.protocol;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.NodeId;
+import io.raftkit.phrases.Phrase;
 import io.raftkit.transport.netty.wire.ProtocolViolationException;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -97,7 +98,8 @@ public final class ClientHandshake {
      * @param reason an explanation for the client's user
      */
     public record Refusal(Remedy remedy, String reason) implements Response {
-        private static final Pattern OTHER_SERVER = Pattern.compile("this is ([-.\\w]{1,64}), not .*");
+        private static final Pattern OTHER_SERVER =
+                Pattern.compile(Phrase.OTHER_SERVER + "([-.\\w]{1,64})" + Phrase.NOT_EXPECTED + ".*");
 
         /** The id of the refusing server if it refused because the client asked for a different id; otherwise empty. */
         public Optional<NodeId> otherServer() {

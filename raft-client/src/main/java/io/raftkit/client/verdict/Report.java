@@ -1,5 +1,6 @@
 package io.raftkit.client.verdict;
 
+import io.raftkit.deployment.ReplicaFacts;
 import io.raftkit.model.NodeId;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +54,7 @@ public record Report(
          * Whether divergence is the only problem. A health text lists divergence last, so nothing else may precede it.
          */
         private static boolean beginsWithDifference(String reason) {
-            return reason.matches("(?s)[^;:]* differs? (from|in) .*");
+            return ReplicaFacts.saysDifference(reason.split("[;:]", 2)[0]);
         }
     }
 

@@ -3,6 +3,7 @@ package io.raftkit.runtime.divergence;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.ReplicaDifference;
+import io.raftkit.phrases.Phrase;
 import io.raftkit.runtime.checksum.RunChecksums;
 import java.util.Comparator;
 import java.util.List;
@@ -17,9 +18,6 @@ import java.util.TreeMap;
 final class Mismatch {
     /** The most members that a description lists on each side, so that it fits into a line and a message. */
     private static final int MAX_NAMES = 5;
-
-    /** Marks a verdict without a majority. Other members parse this text, so it must not change. */
-    private static final String UNDECIDED = ", and no majority shows which is right";
 
     final long firstIndex;
     final long lastIndex;
@@ -66,7 +64,7 @@ final class Mismatch {
         List<NodeId> majority = largestGroup(members);
 
         if (majority.size() < 2 || 2 * voters(majority, members) <= voters(compared, members)) {
-            return name(compared, list(compared) + " differ" + where() + UNDECIDED);
+            return name(compared, list(compared) + " differ" + where() + Phrase.NO_MAJORITY);
         }
         return against(compared.stream().filter(id -> !majority.contains(id)).toList(), majority);
     }
@@ -78,11 +76,11 @@ final class Mismatch {
 
     /** Whether the verdict blames all compared members, because no checksum had a majority. */
     static boolean isUndecided(ReplicaDifference difference) {
-        return difference.description().endsWith(UNDECIDED);
+        return Phrase.NO_MAJORITY.ends(difference.description());
     }
 
     private String where() {
-        return " in the results or events of entries " + firstIndex + " to " + lastIndex;
+        return Phrase.RESULTS_DIFFER + "entries " + firstIndex + " to " + lastIndex;
     }
 
     private List<ReplicaDifference> name(List<NodeId> members, String description) {

@@ -10,6 +10,7 @@ import io.raftkit.model.Risk;
 import io.raftkit.model.ServerRole;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotProgress;
+import io.raftkit.phrases.Phrase;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.NodeListener;
 import io.raftkit.spi.RiskSource;
@@ -108,8 +109,8 @@ public final class EventReporter implements RiskSource {
         } else if (RestoredMembers.areIn(status.configuration())) {
             info(LOG, "{} was restored from a backup. The first election waits for all restored members", settings);
         } else if (settings.neverBootstraps() && status.lastIndex() == 0) {
-            String obstacle = "its log is empty, and with neverBootstrap it waits for an existing cluster. Check that"
-                    + " its disk is mounted; to begin a new cluster, start once without that setting";
+            String obstacle = "its log is empty, and" + Phrase.NEVER_BOOTSTRAPS + "it waits for an existing cluster."
+                    + " Check that its disk is mounted; to begin a new cluster, start once without that setting";
             availability.obstacleFound(obstacle);
             LOG.warn("{} does not take part yet: {}", settings, obstacle);
         } else {

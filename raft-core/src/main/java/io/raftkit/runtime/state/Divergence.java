@@ -2,6 +2,7 @@ package io.raftkit.runtime.state;
 
 import io.raftkit.model.NodeId;
 import io.raftkit.model.ReplicaDifference;
+import io.raftkit.phrases.Phrase;
 import java.util.List;
 
 /**
@@ -12,12 +13,6 @@ import java.util.List;
  * @param evidence what the comparison of states has shown, for the operator; empty if nothing
  */
 public record Divergence(ReplicaDifference difference, Verdict verdict, List<NodeId> majority, String evidence) {
-    /**
-     * The prefix of the description of a divergence that is only suspected. Other members parse this prefix, because
-     * {@link ReplicaDifference} has no field for it.
-     */
-    private static final String UNCONFIRMED = "unconfirmed: ";
-
     /** The outcome of the comparison. The constants' names are stored on disk, and must not change. */
     public enum Verdict {
         /** The states are being compared. Nothing is reported yet. */
@@ -49,7 +44,7 @@ public record Divergence(ReplicaDifference difference, Verdict verdict, List<Nod
      * Whether the member that has sent this difference shows it in its health and risks, rather than only suspects it.
      */
     public static boolean isReported(ReplicaDifference sent) {
-        return !sent.description().startsWith(UNCONFIRMED);
+        return !Phrase.UNCONFIRMED.begins(sent.description());
     }
 
     /** The difference in the form in which other members get it. */
@@ -60,7 +55,7 @@ public record Divergence(ReplicaDifference difference, Verdict verdict, List<Nod
                         difference.node(),
                         difference.firstIndex(),
                         difference.lastIndex(),
-                        UNCONFIRMED + difference.description());
+                        Phrase.UNCONFIRMED + difference.description());
     }
 
     /** The mismatch and the evidence. */

@@ -3,6 +3,7 @@ package io.raftkit.server.routes;
 import io.raftkit.client.admin.FailureCode;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;
+import io.raftkit.phrases.Phrase;
 import io.raftkit.server.http.HttpRequest;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.setup.Addresses;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OtherServers {
     /** How an HTTPS port refuses plain HTTP, without reading the request. */
-    public static final String NEEDS_HTTPS = "this port uses TLS: call it with https://\n";
+    public static final String NEEDS_HTTPS = Phrase.NEEDS_HTTPS + "\n";
 
     private static final String PASSED_ON = "Raftkit-Passed-On";
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(2);

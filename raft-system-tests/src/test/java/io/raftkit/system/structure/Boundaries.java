@@ -62,8 +62,8 @@ public final class Boundaries {
      * whether there is a leader.
      */
     static final Map<String, Set<String>> SHARED = Map.ofEntries(
-            Map.entry("raft-transport-netty", Set.of("libraries.Library")),
-            Map.entry("raft-coordination", Set.of("session.LeaderAwareLink")),
+            Map.entry("raft-transport-netty", Set.of("libraries.Library", "phrases.Phrase")),
+            Map.entry("raft-coordination", Set.of("phrases.Phrase", "session.LeaderAwareLink")),
             Map.entry(
                     "raft-storage-mapdb",
                     Set.of("damage.*", "libraries.Library", "store.IdleMark", "store.SharedDisk", "store.SharedStore")),
@@ -73,6 +73,7 @@ public final class Boundaries {
                     "raft-client",
                     Set.of(
                             "deployment.*",
+                            "phrases.Phrase",
                             "machines.Events",
                             "runtime.request.IndexedAnswer",
                             "session.ExplainedLink",
@@ -87,6 +88,7 @@ public final class Boundaries {
                     Set.of(
                             "damage.*",
                             "deployment.*",
+                            "phrases.Phrase",
                             "runtime.startup.*",
                             "runtime.request.CancellationScope",
                             "runtime.session.ImportedState",
@@ -108,6 +110,7 @@ public final class Boundaries {
                             "client.verdict.*",
                             "damage.*",
                             "deployment.*",
+                            "phrases.Phrase",
                             "runtime.startup.*",
                             "storage.mapdb.shared.SharedSurvey",
                             "server.setup.*",

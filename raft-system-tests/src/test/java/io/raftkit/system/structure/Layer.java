@@ -16,6 +16,9 @@ import java.util.List;
 record Layer(String packages, List<Layer> mayUse) {
     static final String ROOT = "io.raftkit";
 
+    /** Every layer may use it. */
+    static final Layer PHRASES = layer("phrases..");
+
     static final Layer LIBRARIES = layer("libraries..");
     static final Layer MODEL = layer("model..");
     static final Layer ERROR = layer("error..", MODEL);
@@ -115,6 +118,7 @@ record Layer(String packages, List<Layer> mayUse) {
     static List<Layer> all() {
         return List.of(
                 LIBRARIES,
+                PHRASES,
                 MODEL,
                 ERROR,
                 CONSENSUS,
@@ -153,7 +157,7 @@ record Layer(String packages, List<Layer> mayUse) {
 
     /** Classes of this project that the layer must not depend on. */
     DescribedPredicate<JavaClass> forbidden() {
-        DescribedPredicate<JavaClass> allowed = within();
+        DescribedPredicate<JavaClass> allowed = within().or(PHRASES.within());
         for (Layer layer : mayUse) {
             allowed = allowed.or(layer.within());
         }

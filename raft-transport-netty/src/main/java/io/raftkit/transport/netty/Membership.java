@@ -8,6 +8,7 @@ import io.raftkit.codec.HelloResponse.Welcome;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
+import io.raftkit.phrases.Phrase;
 import io.raftkit.spi.Transport.Local;
 import java.util.HashMap;
 import java.util.List;
@@ -38,12 +39,9 @@ record Membership(
     /** The protocol versions that this code speaks. */
     static final Versions VERSIONS = new Versions(1, BULK_CONNECTIONS);
 
-    /**
-     * Matches the cluster id in the refusal that a server of another cluster sends. All releases use this text, so it
-     * must not change.
-     */
-    private static final Pattern OTHER_CLUSTER =
-            Pattern.compile(" belongs to cluster (\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12}), not ");
+    /** Matches the cluster id in the refusal that a server of another cluster sends. */
+    private static final Pattern OTHER_CLUSTER = Pattern.compile(
+            Phrase.PEER_OF_CLUSTER + "(\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12})" + Phrase.NOT_EXPECTED);
 
     Membership(Local local, ClusterId cluster, Map<NodeId, Endpoint> members, Map<NodeId, Endpoint> others) {
         this(local, cluster, members, others, VERSIONS);
@@ -137,7 +135,7 @@ record Membership(
     Optional<String> objection(NodeId peer, ClusterId theirs) {
         boolean bothKnown = !cluster.equals(ClusterId.NONE) && !theirs.equals(ClusterId.NONE);
         if (bothKnown && !theirs.equals(cluster)) {
-            return Optional.of(self() + " belongs to cluster " + cluster + ", not " + theirs);
+            return Optional.of(self().value() + Phrase.PEER_OF_CLUSTER + cluster + Phrase.NOT_EXPECTED + theirs);
         }
         if (peer.equals(self())) {
             return Optional.of("this is " + self() + " itself");

@@ -1,0 +1,44 @@
+package io.raftkit.system.structure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkit.phrases.Phrase;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Released servers and commands parse these words. */
+class PhraseTest {
+    @Test
+    void noPhraseIsChangedOrAdded() {
+        assertThat(Stream.of(Phrase.values()).map(each -> each.name() + "=" + each))
+                .containsExactly(
+                        "UNCONFIRMED=unconfirmed: ",
+                        "NO_MAJORITY=, and no majority shows which is right",
+                        "RESULTS_DIFFER= in the results or events of ",
+                        "STATES_DIFFER= in its declared state at ",
+                        "INITIAL_STATES_DIFFER= began with different data",
+                        "OUTVOTED= is outvoted, so it is not ready",
+                        "MAY_NOT_JOIN= may not join: ",
+                        "TOO_OLD= understands only ",
+                        "NEVER_BOOTSTRAPS= with neverBootstrap ",
+                        "PEER_OF_CLUSTER= belongs to cluster ",
+                        "SERVER_OF_CLUSTER= belongs to the cluster ",
+                        "OTHER_SERVER=this is ",
+                        "NOT_EXPECTED=, not ",
+                        "UNKNOWN_QUERY=does not know the query",
+                        "NEEDS_HTTPS=this port uses TLS: call it with https://",
+                        "GROUP_NEEDED=on a host of groups",
+                        "NO_ADDRESS=does not know the HTTP address",
+                        "SNAPSHOT_UNDER_WAY=it is being written");
+    }
+
+    @Test
+    void manualListsEachPhrase() throws IOException {
+        String page = Files.readString(Path.of("../docs/internals/FORMATS.md"));
+
+        assertThat(Phrase.values()).allMatch(each -> page.contains("| `\"" + each + "\"` |"));
+    }
+}
