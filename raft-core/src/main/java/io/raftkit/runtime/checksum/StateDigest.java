@@ -26,7 +26,11 @@ public record StateDigest(Kind kind, int parts, long size, long sum) {
     public enum Kind {
         ROWS,
         CAPTURE,
-        /** A capture that is compressed or has back references, so that the order changes its bytes. */
+        /**
+         * A capture whose bytes can differ for equal content. It is compressed or has back references, so that the
+         * order changes its bytes. Or it has a number with an exponent, whose digits depend on the JDK: 2.0E23 was
+         * 1.9999999999999998E23 before JDK 19.
+         */
         OPAQUE_CAPTURE,
         /**
          * A capture at a restart, before the node restored its snapshot. The state at the very first start may have
@@ -78,7 +82,12 @@ public record StateDigest(Kind kind, int parts, long size, long sum) {
         private long size;
         private long sum;
         private int lastTwo;
-        private boolean isOpaque;
+        private boolean isCompressed;
+
+        /** How many of the five steps of {@code \d \. \d+ E [-\d]} the last bytes match. */
+        private int matched;
+
+        private boolean hasExponent;
 
         void beginPart() {
             start = size;
@@ -88,17 +97,34 @@ public record StateDigest(Kind kind, int parts, long size, long sum) {
             return start == size;
         }
 
+        boolean isCompressed() {
+            return isCompressed;
+        }
+
         StateDigest digest(int parts) {
-            return new StateDigest(isOpaque ? Kind.OPAQUE_CAPTURE : Kind.CAPTURE, parts, size, sum);
+            return new StateDigest(isCompressed || hasExponent ? Kind.OPAQUE_CAPTURE : Kind.CAPTURE, parts, size, sum);
         }
 
         @Override
         public void write(int value) {
             if (size++ - start < HEADER_BYTES) {
                 lastTwo = ((lastTwo & 0xff) << Byte.SIZE) | (value & 0xff);
-                isOpaque |= OPAQUE.contains(lastTwo);
+                isCompressed |= OPAQUE.contains(lastTwo);
             }
             sum += mix((byte) value);
+            findExponent((byte) value);
+        }
+
+        private void findExponent(byte next) {
+            boolean isDigit = next >= '0' && next <= '9';
+            hasExponent |= matched == 4 && (isDigit || next == '-');
+            if (isDigit) {
+                matched = matched == 2 || matched == 3 ? 3 : 1;
+            } else if (next == '.') {
+                matched = matched == 1 || matched == 3 ? 2 : 0;
+            } else {
+                matched = next == 'E' && matched == 3 ? 4 : 0;
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 package io.raftkit.runtime.checksum;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.shapes.DescribedState;
 import io.raftkit.spi.StateMachine.Capture;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -9,6 +10,8 @@ import java.nio.ByteBuffer;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -17,25 +20,33 @@ import org.jspecify.annotations.Nullable;
  *
  * @param strict the hash of the bytes that the state machines' captures write; {@link #NONE} if a capture is empty, and
  *     so says nothing about the state
- * @param declared the hash of the declared states (immutable values that RaftKit encodes itself); {@link #NONE} if
- *     there are none
  * @param unordered a digest of the captured bytes that ignores their order
+ * @param json the hash of the JSON of the declared states (immutable values that RaftKit encodes itself); {@link #NONE}
+ *     if there are none. Release 0.5.0 sends nothing after this, so its further components are 0
+ * @param declared the hash of the values of the declared states; {@link #NONE} if there are none
+ * @param whole like {@code strict}, but a capture that is only a declared state counts by its value
+ * @param jdk the version of the JDK that wrote the captures; 0 if one is compressed
  */
-public record StateHash(long index, long strict, long declared, StateDigest unordered) {
+public record StateHash(long index, long strict, StateDigest unordered, long json, long declared, long whole, int jdk) {
     public static final long NONE = 0;
-    public static final int BYTES = 3 * Long.BYTES + StateDigest.BYTES;
+
+    /** The length in release 0.5.0, which ignores further bytes. */
+    private static final int FORMER_BYTES = 3 * Long.BYTES + StateDigest.BYTES;
+
+    public static final int BYTES = FORMER_BYTES + 3 * Long.BYTES + Integer.BYTES;
 
     /** Computes one {@link StateHash} from the captures of one or more state machines, which are added in order. */
     public static final class Builder {
         private static final int BYTES_BETWEEN_PAUSES = 1 << 16;
 
         private final MessageDigest strict = sha256();
-        private final MessageDigest declared = sha256();
+        private final MessageDigest json = sha256();
+        private final List<Long> values = new ArrayList<>();
+        private final List<Long> undeclared = new ArrayList<>();
         private final StateDigest.ByteSum unordered = new StateDigest.ByteSum();
         private final IntConsumer throttle;
         private int parts;
         private boolean hasEmptyPart;
-        private boolean hasDeclared;
 
         /**
          * Creates a builder that passes the length of each hashed block of bytes to {@code throttle}, which may sleep.
@@ -48,16 +59,20 @@ public record StateHash(long index, long strict, long declared, StateDigest unor
         public void add(Capture capture) throws IOException {
             parts++;
             unordered.beginPart();
-            write(capture, strict, unordered);
+            undeclared.add(write(capture, new DigestOutputStream(unordered, strict)));
             hasEmptyPart |= unordered.isPartEmpty();
         }
 
-        public void addDeclared(Capture exact) throws IOException {
-            hasDeclared = true;
-            write(exact, declared, OutputStream.nullOutputStream());
+        /** Adds a declared state, after all captures. A capture to which a wrapper has added bytes still counts. */
+        public void addDeclared(DescribedState.Value state) throws IOException {
+            Long asCapture = write(state, new DigestOutputStream(OutputStream.nullOutputStream(), json));
+            undeclared.remove(asCapture);
+            values.add(state.hash(throttle));
         }
 
-        private void write(Capture capture, MessageDigest digest, OutputStream next) throws IOException {
+        /** Writes a capture to {@code next}, and returns its hash. */
+        private long write(Capture capture, OutputStream next) throws IOException {
+            MessageDigest digest = sha256();
             OutputStream throttled = new DigestOutputStream(next, digest) {
                 @Override
                 public void write(byte[] bytes, int from, int length) throws IOException {
@@ -68,6 +83,7 @@ public record StateHash(long index, long strict, long declared, StateDigest unor
             try (OutputStream target = new BufferedOutputStream(throttled, BYTES_BETWEEN_PAUSES)) {
                 capture.writeTo(target);
             }
+            return shorten(digest);
         }
 
         /** The hashes of the state at {@code index}. {@code schemas} is the hash of the declared states' schemas. */
@@ -75,8 +91,19 @@ public record StateHash(long index, long strict, long declared, StateDigest unor
             return new StateHash(
                     index,
                     hasEmptyPart ? NONE : shorten(strict),
-                    hasDeclared ? shorten(declared) : NONE,
-                    unordered.digest(parts + schemas));
+                    unordered.digest(parts + schemas),
+                    values.isEmpty() ? NONE : shorten(json),
+                    values.isEmpty() ? NONE : combine(values),
+                    hasEmptyPart ? NONE : combine(List.of(combine(values), combine(undeclared))),
+                    unordered.isCompressed() ? 0 : Runtime.version().feature());
+        }
+
+        private static long combine(List<Long> hashes) {
+            ByteBuffer bytes = ByteBuffer.allocate(hashes.size() * Long.BYTES);
+            hashes.forEach(bytes::putLong);
+            MessageDigest digest = sha256();
+            digest.update(bytes.flip());
+            return shorten(digest);
         }
 
         private static long shorten(MessageDigest digest) {
@@ -94,23 +121,34 @@ public record StateHash(long index, long strict, long declared, StateDigest unor
 
     /** Whether the two states are proven equal. */
     public boolean matches(StateHash other) {
-        return strict != NONE && strict == other.strict;
+        return strict != NONE && (strict == other.strict || whole == other.whole);
     }
 
-    /** Whether the declared states have equal schemas, and are proven different. */
-    public boolean differsExactlyFrom(StateHash other) {
-        return unordered.parts() == other.unordered.parts()
-                && declared != NONE
-                && other.declared != NONE
-                && declared != other.declared;
+    /** Whether the declared states are proven equal. */
+    public boolean hasSameDeclaredStates(StateHash other) {
+        return json == other.json || (declared != NONE && declared == other.declared);
     }
 
     /**
-     * Whether both captures are uncompressed, and differ in more than the order of their bytes. This proves a
-     * divergence only if captures are repeatable, that is, if one state always yields the same content.
+     * Whether the declared states have equal schemas, and are proven different. Release 0.5.0 hashes only their JSON,
+     * which also changes with the order of fields and with the JDK, so its captures must differ in content too.
+     */
+    public boolean differsExactlyFrom(StateHash other) {
+        return unordered.parts() == other.unordered.parts()
+                && json != NONE
+                && other.json != NONE
+                && !hasSameDeclaredStates(other)
+                && (other.declared != NONE || differsInContentFrom(other));
+    }
+
+    /**
+     * Whether both captures are uncompressed, and differ in more than the order of their bytes, or the way in which two
+     * JDKs write a number. This proves a divergence only if captures are repeatable, that is, if one state always
+     * yields the same content.
      */
     public boolean differsInContentFrom(StateHash other) {
-        return isPlain() && other.isPlain() && unordered.differsFrom(other.unordered);
+        boolean isComparable = (isPlain() && other.isPlain()) || (jdk != 0 && jdk == other.jdk);
+        return isComparable && unordered.parts() == other.unordered.parts() && unordered.sum() != other.unordered.sum();
     }
 
     private boolean isPlain() {
@@ -118,14 +156,25 @@ public record StateHash(long index, long strict, long declared, StateDigest unor
     }
 
     public void writeTo(ByteBuffer target) {
-        unordered.encode().writeTo(target.putLong(index).putLong(strict).putLong(declared));
+        // Release 0.5.0 expects the hash of the JSON in third place, and would take another hash there as a proof.
+        unordered.encode().writeTo(target.putLong(index).putLong(strict).putLong(NONE));
+        target.putLong(json).putLong(declared).putLong(whole).putInt(jdk);
     }
 
     /** Null if the bytes begin with no hash that this version can read. */
     public static @Nullable StateHash decode(Bytes bytes) {
-        StateDigest unordered = bytes.length() < BYTES
+        StateDigest unordered = bytes.length() < FORMER_BYTES
                 ? null
-                : StateDigest.decode(bytes.slice(0, BYTES).slice(3 * Long.BYTES));
-        return unordered == null ? null : new StateHash(bytes.longAt(0), bytes.longAt(8), bytes.longAt(16), unordered);
+                : StateDigest.decode(bytes.slice(0, FORMER_BYTES).slice(3 * Long.BYTES));
+        if (unordered == null) {
+            return null;
+        }
+        long index = bytes.longAt(0);
+        long strict = bytes.longAt(8);
+        Bytes rest = bytes.slice(FORMER_BYTES);
+        return bytes.length() < BYTES
+                ? new StateHash(index, strict, unordered, bytes.longAt(16), NONE, NONE, 0)
+                : new StateHash(
+                        index, strict, unordered, rest.longAt(0), rest.longAt(8), rest.longAt(16), rest.intAt(24));
     }
 }

@@ -6,12 +6,11 @@ import io.raftkit.model.ReplicaDifference;
 import io.raftkit.runtime.checksum.StateHash;
 import io.raftkit.runtime.state.Divergence;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -65,13 +64,14 @@ record Evidence(NodeId self, Configuration members, Map<NodeId, HashReport> repo
      * is none. Only members that pass {@code counts} and {@link #isWitness} count.
      */
     List<NodeId> againstDeclaredState(int version, Predicate<NodeId> counts) {
-        return majority(version, counts.and(id -> own().differsExactlyFrom(hashOf(id))), StateHash::declared);
+        return majority(
+                version, counts.and(id -> own().differsExactlyFrom(hashOf(id))), StateHash::hasSameDeclaredStates);
     }
 
-    /** Whether a member that runs this application version has the same declared state. */
+    /** Whether a member that runs this application version has the same declared state, as far as its hashes show. */
     boolean confirmsDeclaredState(int version) {
         return reports.keySet().stream()
-                .anyMatch(id -> reportOf(id).version() == version && hashOf(id).declared() == own().declared());
+                .anyMatch(id -> reportOf(id).version() == version && !own().differsExactlyFrom(hashOf(id)));
     }
 
     /**
@@ -83,15 +83,15 @@ record Evidence(NodeId self, Configuration members, Map<NodeId, HashReport> repo
         return majority(
                 reportOf(self).version(),
                 counts.and(id -> own().differsInContentFrom(hashOf(id))),
-                StateHash::unordered);
+                (one, other) -> one.unordered().equals(other.unordered()));
     }
 
-    private List<NodeId> majority(int version, Predicate<NodeId> differs, Function<StateHash, Object> content) {
+    private List<NodeId> majority(int version, Predicate<NodeId> differs, BiPredicate<StateHash, StateHash> agree) {
         return groups(
                         differs.and(this::isWitness)
                                 .and(this::mayAccuse)
                                 .and(id -> reportOf(id).version() == version),
-                        content)
+                        agree)
                 .stream()
                 .filter(group -> isMajority(group, members))
                 .findFirst()
@@ -110,12 +110,14 @@ record Evidence(NodeId self, Configuration members, Map<NodeId, HashReport> repo
                 || (ours != null && theirs.lastIndex() >= ours.lastIndex());
     }
 
-    private List<List<NodeId>> groups(Predicate<NodeId> isIncluded, Function<StateHash, Object> content) {
-        return List.copyOf(reports.keySet().stream()
-                .filter(isIncluded)
-                .collect(
-                        Collectors.groupingBy(id -> content.apply(hashOf(id)), LinkedHashMap::new, Collectors.toList()))
-                .values());
+    private List<List<NodeId>> groups(Predicate<NodeId> isIncluded, BiPredicate<StateHash, StateHash> agree) {
+        List<NodeId> included = reports.keySet().stream().filter(isIncluded).toList();
+        return included.stream()
+                .map(one -> included.stream()
+                        .filter(other -> one.equals(other) || agree.test(hashOf(one), hashOf(other)))
+                        .toList())
+                .distinct()
+                .toList();
     }
 
     private boolean isWitness(NodeId member) {
@@ -146,7 +148,7 @@ record Evidence(NodeId self, Configuration members, Map<NodeId, HashReport> repo
                 .sorted()
                 .toList();
         return "Members with equal captures of the state at entry " + own().index() + ": "
-                + groups(any -> true, StateHash::strict).stream()
+                + groups(any -> true, StateHash::matches).stream()
                         .map(List::toString)
                         .collect(Collectors.joining(" against "))
                 + (copies.isEmpty()

@@ -191,7 +191,7 @@ public final class StateHasher {
         long restoresBefore = restores;
         long begunAt = loops.apply().nanoTime();
         List<Capture> open = new ArrayList<>();
-        Optional<List<Capture>> declared = attempt(() -> capture(open));
+        Optional<List<DescribedState.Value>> declared = attempt(() -> capture(open));
         loops.snapshot().execute(() -> {
             Optional<StateHash> result = declared.flatMap(exact -> attempt(() -> write(open, exact, index)));
             open.forEach(this::close);
@@ -208,7 +208,7 @@ public final class StateHasher {
      * Adds the captures of all state machines to {@code open}, and returns an additional, exact capture of each
      * {@link DescribedState}.
      */
-    private List<Capture> capture(List<Capture> open) {
+    private List<DescribedState.Value> capture(List<Capture> open) {
         SnapshotScope scope = schemas.ownScope();
         application.parts().forEach(part -> open.add(scope.capture(part)));
         return schemas.declaredStates().stream()
@@ -216,7 +216,8 @@ public final class StateHasher {
                 .toList();
     }
 
-    private StateHash write(List<Capture> captures, List<Capture> declared, long index) throws IOException {
+    private StateHash write(List<Capture> captures, List<DescribedState.Value> declared, long index)
+            throws IOException {
         Throttle throttle =
                 new Throttle(settings.config().snapshotWriteBytesPerSecond(), allLoops, loops.snapshot(), lifecycle);
         StateHash.Builder hash = new StateHash.Builder(bytes -> {
@@ -226,8 +227,8 @@ public final class StateHasher {
         for (Capture capture : captures) {
             hash.add(capture);
         }
-        for (Capture capture : declared) {
-            hash.addDeclared(capture);
+        for (DescribedState.Value value : declared) {
+            hash.addDeclared(value);
         }
         return hash.build(index, schemas.hashOfStates());
     }

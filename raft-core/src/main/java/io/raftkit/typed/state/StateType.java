@@ -5,7 +5,6 @@ import io.raftkit.shapes.Change;
 import io.raftkit.shapes.DescribedState;
 import io.raftkit.shapes.Schema;
 import io.raftkit.shapes.SnapshotScope;
-import io.raftkit.spi.StateMachine;
 import io.raftkit.typed.json.StateRules;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,6 +13,7 @@ import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,9 +71,19 @@ public final class StateType<S> implements DescribedState {
     }
 
     @Override
-    public StateMachine.Capture captureExactly() {
+    public Value captureExactly() {
         S state = current;
-        return target -> write(state, target, null);
+        return new Value() {
+            @Override
+            public void writeTo(OutputStream target) throws IOException {
+                write(state, target, null);
+            }
+
+            @Override
+            public long hash(IntConsumer throttle) throws IOException {
+                return new ValueHash(throttle).of(adapter, state);
+            }
+        };
     }
 
     public void setCurrent(S frozen) {

@@ -92,7 +92,8 @@ final class Application {
     }
 
     StateMachine newMachine(NodeId machine, Ledger ledger, Path directory) {
-        return newMachine(typesOn(machine), ledger, directory);
+        Release<?, ?> types = releaseOn(machine) == 2 ? typesOn(machine).reordered() : typesOn(machine);
+        return newMachine(types, ledger, directory);
     }
 
     Release<?, ?> typesOn(NodeId machine) {

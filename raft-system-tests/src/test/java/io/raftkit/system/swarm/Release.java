@@ -72,6 +72,16 @@ record Release<C extends Release.Command, S extends Release.State<S>>(
         }
     }
 
+    interface Reordered {
+        /** Has the name of the original, and so the same schema. */
+        record FirstState(String waiting, Books books) implements State<Reordered.FirstState> {
+            @Override
+            public Reordered.FirstState after(Command command, Books next) {
+                return new Reordered.FirstState(command instanceof First.Wait ? command.text() : "", next);
+            }
+        }
+    }
+
     record StateWithBonus(
             Books books, String waiting, @Since(2) long bonuses) implements State<StateWithBonus> {
         @Override
@@ -86,6 +96,13 @@ record Release<C extends Release.Command, S extends Release.State<S>>(
         public StateWithoutWaiting after(Command command, Books next) {
             return new StateWithoutWaiting(next);
         }
+    }
+
+    /** This release with the fields of its state swapped, unless it changes the state anyway. */
+    Release<C, ?> reordered() {
+        return initial.equals(UNTYPED.initial)
+                ? new Release<>(codec, post, new Reordered.FirstState("", Books.EMPTY))
+                : this;
     }
 
     Protocol<C, String, String> protocol() {

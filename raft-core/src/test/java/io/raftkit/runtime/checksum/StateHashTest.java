@@ -1,0 +1,176 @@
+package io.raftkit.runtime.checksum;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkit.model.Bytes;
+import io.raftkit.shapes.DescribedState;
+import io.raftkit.typed.state.StateType;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class StateHashTest {
+    record Sales(long sold, double revenue) {}
+
+    record Swapped(double revenue, long sold) {}
+
+    sealed interface Seat {}
+
+    enum Free implements Seat {
+        AISLE
+    }
+
+    record Taken(String by) implements Seat {}
+
+    record Everything(
+            List<Seat> seats, Set<Integer> rows, Map<String, Float> prices, Optional<Boolean> open, double sum) {}
+
+    record Chain(@Nullable Chain next) {}
+
+    private static DescribedState.Value value(Object state) {
+        return new StateType<>(state.getClass(), state).captureExactly();
+    }
+
+    /** The hash of a declared state, and of further state machines with these captures. */
+    private static StateHash of(Object state, String... others) throws IOException {
+        StateHash.Builder hash = capturing(others);
+        hash.add(value(state));
+        hash.addDeclared(value(state));
+        return hash.build(7, 0);
+    }
+
+    private static StateHash.Builder capturing(String... captures) throws IOException {
+        StateHash.Builder hash = new StateHash.Builder(bytes -> {});
+        for (String capture : captures) {
+            hash.add(target -> target.write(capture.getBytes(UTF_8)));
+        }
+        return hash;
+    }
+
+    private static ByteBuffer encoded(StateHash hash) {
+        ByteBuffer bytes = ByteBuffer.allocate(StateHash.BYTES);
+        hash.writeTo(bytes);
+        return bytes;
+    }
+
+    private static StateHash decoded(ByteBuffer bytes, int length) {
+        byte[] sent = new byte[length];
+        bytes.get(0, sent);
+        return Objects.requireNonNull(StateHash.decode(Bytes.wrap(sent)));
+    }
+
+    /** What release 0.5.0 sends for a declared state with this JSON, and for further captures. */
+    private static StateHash released(String json, String... others) throws IOException {
+        StateHash.Builder all = capturing(others);
+        all.add(target -> target.write(json.getBytes(UTF_8)));
+        long ofJson = capturing(json).build(7, 0).strict();
+        return decoded(encoded(all.build(7, 0)).putLong(16, ofJson).putInt(24, 1), 48);
+    }
+
+    @Test
+    void theArithmeticIsPartOfTheProtocol() throws IOException {
+        Everything state = new Everything(
+                List.of(Free.AISLE, new Taken("Zoë")), Set.of(1, 20), Map.of("a", 0.5f), Optional.empty(), 2e23);
+        assertThat(value(state).hash(bytes -> {})).isEqualTo(0x54c5cad1d16fc6fcL);
+
+        StateHash hash = of(new Sales(3, 1.5), "locks");
+        assertThat(HexFormat.of().formatHex(encoded(hash).array()))
+                .isEqualTo("0000000000000007d366b3ff02c0363d0000000000000000"
+                        + "0000000100000002000000000000001d74338bb50e7ec346"
+                        + "e3db3a517ca2e583e08e0e931b28ffd91fba3119f788e305"
+                        + "%08x".formatted(Runtime.version().feature()));
+        assertThat(decoded(encoded(hash), StateHash.BYTES)).isEqualTo(hash);
+    }
+
+    @Test
+    void equalValuesMatchIfTheOtherCapturesDo() throws IOException {
+        StateHash own = of(new Sales(3, 1.5), "locks");
+
+        assertThat(own.matches(of(new Swapped(1.5, 3), "locks"))).isTrue();
+        assertThat(own.matches(of(new Swapped(1.5, 3), "other locks"))).isFalse();
+        assertThat(own.differsExactlyFrom(of(new Swapped(1.5, 3), "other locks")))
+                .isFalse();
+        assertThat(own.differsExactlyFrom(of(new Swapped(3.5, 1), "locks"))).isTrue();
+        assertThat(of(new Sales(3, 1.5), "").matches(of(new Sales(3, 1.5), ""))).isFalse();
+    }
+
+    @Test
+    void anEqualDeclaredStateDoesNotVouchForTheDataOfItsWrapper() throws IOException {
+        StateHash.Builder one = capturing("1{\"by\":\"ann\"}");
+        StateHash.Builder other = capturing("2{\"by\":\"ann\"}");
+        one.addDeclared(value(new Taken("ann")));
+        other.addDeclared(value(new Taken("ann")));
+
+        assertThat(one.build(7, 0).matches(other.build(7, 0))).isFalse();
+    }
+
+    @Test
+    void theJsonOfAReleasedMemberProvesOnlyADifferenceInContent() throws IOException {
+        StateHash theirs = released("{\"sold\":3,\"revenue\":1.5}", "locks");
+
+        assertThat(of(new Sales(3, 1.5), "locks").matches(theirs)).isTrue();
+        assertThat(of(new Sales(3, 1.5), "locks").hasSameDeclaredStates(theirs)).isTrue();
+        assertThat(of(new Sales(3, 1.5), "other locks").differsExactlyFrom(theirs))
+                .isFalse();
+        assertThat(of(new Swapped(1.5, 3), "locks").differsExactlyFrom(theirs)).isFalse();
+        assertThat(of(new Swapped(1.5, 4), "locks").differsExactlyFrom(theirs)).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2.0E23", "1.9999999999999998E23"})
+    void theDigitsOfAReleasedMemberProveNothingToEitherSide(String digits) throws IOException {
+        StateHash own = of(new Sales(3, 2e23));
+        StateHash theirs = released("{\"sold\":3,\"revenue\":" + digits + "}");
+
+        assertThat(own.differsExactlyFrom(theirs)).isFalse();
+        assertThat(own.differsInContentFrom(theirs)).isFalse();
+        StateHash asTheyReadIt = decoded(encoded(own), 48);
+        assertThat(asTheyReadIt.json()).isEqualTo(StateHash.NONE);
+        assertThat(theirs.differsInContentFrom(asTheyReadIt)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "sum=2.0E23, sum=1.9999999999999998E23, false",
+        "5.684341886080802E-14, 5.6843418860808015E-14, false",
+        "1.5, 2.5, true",
+        "1.5EUR, 2.5EUR, true",
+        "1E5 1.E5 .1E5, 2E5 1.E5 .1E5, true"
+    })
+    void capturesWithAnExponentProveADifferenceOnlyOnTheSameJdk(String one, String other, boolean isProof)
+            throws IOException {
+        StateHash own = capturing(one).build(7, 0);
+        StateHash theirs = capturing(other).build(7, 0);
+        StateHash onOtherJdk = decoded(encoded(theirs).putInt(72, own.jdk() + 8), StateHash.BYTES);
+
+        assertThat(own.differsInContentFrom(theirs)).isTrue();
+        assertThat(own.differsInContentFrom(onOtherJdk)).isEqualTo(isProof);
+        assertThat(own.unordered().differsFrom(theirs.unordered()))
+                .as("as first states")
+                .isEqualTo(isProof);
+    }
+
+    @Test
+    void aDeepStateIsHashedAtTheRateOfTheThrottle() throws IOException {
+        Chain chain = new Chain(null);
+        for (int i = 0; i < 30_000; i++) {
+            chain = new Chain(chain);
+        }
+        List<Integer> progress = new ArrayList<>();
+
+        value(chain).hash(progress::add);
+
+        assertThat(progress).containsExactly(65_536, 65_536);
+    }
+}
