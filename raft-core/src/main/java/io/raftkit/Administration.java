@@ -62,8 +62,8 @@ public interface Administration {
      * {@code NotLeaderException}, and with {@code InvalidRequestException} if the target is not a voter.
      *
      * <p>A transfer also fails if the target's state machine is more than two election timeouts behind its log, for
-     * example while it restores a large snapshot. If such a node wins an election, it transfers leadership to a voter
-     * that is not behind.
+     * example while it restores a large snapshot, or if its disk is full. If such a node wins an election, it
+     * transfers leadership to a voter that has neither problem.
      */
     CompletableFuture<Void> transferLeadership(NodeId target);
 

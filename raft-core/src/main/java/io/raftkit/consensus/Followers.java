@@ -163,7 +163,7 @@ final class Followers {
                 .toList();
     }
 
-    /** Whether the follower's state machine is far behind its log. */
+    /** Whether the follower {@linkplain RaftCore#setBehind should not lead}. */
     boolean isBehind(NodeId id) {
         Progress follower = progress.get(id);
         return follower != null && follower.isBehind;

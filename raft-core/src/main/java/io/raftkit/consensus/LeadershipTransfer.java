@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Hands leadership over to another voter (diss. 3.10): on request, to a member with a higher priority, or because this
- * leader's disk does not respond or its state machine is far behind its log.
+ * leader's disk does not respond or it {@linkplain RaftCore#setBehind should not lead}.
  *
  * <p>During a transfer, the leader accepts no commands. It brings the target's log up to date and then sends it
  * TimeoutNow. If the target does not take over within an election timeout, the leader continues as before.
@@ -52,10 +52,7 @@ final class LeadershipTransfer {
 
     /** Whether no transfer is under way or about to begin. */
     boolean isIdle() {
-        return transfer == null
-                && preferred()
-                        .filter(id -> server.handoverBackoff.mayAsk(id, server.now()))
-                        .isEmpty();
+        return transfer == null && preferred().isEmpty();
     }
 
     /** The next leader, while a transfer to it is under way. */
@@ -89,7 +86,8 @@ final class LeadershipTransfer {
                     requested.request(),
                     Effect.Failure.UNREACHABLE,
                     target + " still restores a snapshot or applies old entries: try again when it has caught up."
-                            + " If its health says that its state is outvoted or damaged, repair it first");
+                            + " If its health says that its disk is full, or that its state is outvoted or"
+                            + " damaged, repair that first");
         } else {
             begin(target, requested.request());
         }
@@ -101,8 +99,8 @@ final class LeadershipTransfer {
     }
 
     /**
-     * The reachable voter that is best suited to lead. The criteria, in order: its state machine is not far behind its
-     * log, it has all entries, it has the highest priority, it has the highest matchIndex.
+     * The reachable voter that is best suited to lead. The criteria, in order: it reports no reason not to
+     * lead, it has all entries, it has the highest priority, it has the highest matchIndex.
      */
     private Optional<NodeId> best() {
         return best(id -> true);
@@ -120,7 +118,7 @@ final class LeadershipTransfer {
 
     /**
      * Replaces a chosen voter that has just restarted (see {@link WarmUp}) by one that has not, if that voter has all
-     * committed entries, is not far behind in applying them, and has at least the same priority.
+     * committed entries, reports no reason not to lead, and has at least the same priority.
      */
     private NodeId unlessWarmingUp(NodeId chosen) {
         Predicate<NodeId> isBetter = id -> !followers.isWarmingUp(id)
@@ -131,16 +129,26 @@ final class LeadershipTransfer {
     }
 
     /**
-     * A reachable voter with a higher priority than this leader, or with any priority if this leader's state machine is
-     * far behind its log. The voter must have all committed entries and must not be far behind itself. It may lack
-     * uncommitted entries: under load, every follower lacks some.
+     * The voter to ask now: one with a higher priority than this leader, or any if this leader should not lead. In that
+     * case, the next voter is tried when one has failed to take over. The voter must have all committed entries, and no
+     * reason not to lead. It may lack uncommitted entries: under load, every follower lacks some.
      */
     private Optional<NodeId> preferred() {
         return server.quorum().voters().stream()
                 .filter(id -> !id.equals(server.self) && !followers.isBehind(id))
-                .filter(id -> server.isBehind || priority(id) > priority(server.self))
+                .filter(id -> server.isBehind ? mayAsk(id) : priority(id) > priority(server.self))
                 .filter(id -> followers.isAlive(id) && followers.matchIndex(id) >= server.commitIndex())
-                .max(Comparator.comparingInt(this::priority));
+                .max(Comparator.comparingInt(this::priority))
+                .filter(this::mayAsk);
+    }
+
+    private boolean mayAsk(NodeId id) {
+        return server.handoverBackoff.mayAsk(id, server.now(), server.isBehind);
+    }
+
+    /** Whether no voter in reach should lead, as when all disks are full. This leader then stays, and serves reads. */
+    private boolean areAllBehind() {
+        return server.isBehind && best(id -> !followers.isBehind(id)).isEmpty();
     }
 
     private boolean isUpToDate(NodeId id) {
@@ -200,17 +208,15 @@ final class LeadershipTransfer {
         if (transfer != null) {
             return false;
         }
-        if (server.isDiskStalled()) {
+        if (server.isDiskStalled() && !areAllBehind()) {
             best().ifPresent(id -> begin(id, null));
             return server.outbox.oldestWriteWaits() >= MAX_STALLED_TIMEOUTS * server.electionTimeout();
         }
         if (server.now() >= firstAttempt) {
-            preferred()
-                    .filter(id -> server.handoverBackoff.mayAsk(id, server.now()))
-                    .ifPresent(id -> {
-                        server.handoverBackoff.asked(id, server.now(), server.electionTimeout());
-                        begin(id, null);
-                    });
+            preferred().ifPresent(id -> {
+                server.handoverBackoff.asked(id, server.now(), server.electionTimeout());
+                begin(id, null);
+            });
         }
         return false;
     }

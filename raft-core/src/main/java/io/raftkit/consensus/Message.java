@@ -154,7 +154,7 @@ public sealed interface Message
      * @param levels the feature level and application version that the follower supports, if either is higher than the
      *     active one; else {@link Levels#NONE}
      * @param wantsSessions whether a client of the follower needs sessions, which the cluster does not use yet
-     * @param isBehind whether the follower's state machine is far behind its log, so that it should not lead
+     * @param isBehind whether the follower should not lead, for example because it lags or its disk is full
      * @param diskMicros how long the response has waited for the follower's disk, in microseconds. A response that has
      *     not waited reports a hung disk here: the time for which writes have been pending and none has completed, if
      *     that exceeds five election timeouts

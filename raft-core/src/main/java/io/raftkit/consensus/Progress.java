@@ -57,7 +57,7 @@ final class Progress {
     /** The supported {@link Levels} that the follower last reported. It may have restarted with an older version. */
     private Levels levels = Levels.NONE;
 
-    /** Whether the follower last reported that its state machine is far behind its log. */
+    /** Whether the follower last reported that it {@linkplain RaftCore#setBehind should not lead}. */
     boolean isBehind;
 
     /** Whether the follower has responded at all. Until then, {@code lastContact} is when the leader began to wait. */

@@ -54,8 +54,8 @@ final class Quiescence {
     }
 
     /**
-     * Whether this server may become quiet: its log is committed and durable, and it has no hung disk, lagging state
-     * machine or new address to report. Also requires {@link #isPossible}.
+     * Whether this server may become quiet: its log is committed and durable, and it has no hung disk, reason not
+     * to lead or new address to report. Also requires {@link #isPossible}.
      */
     boolean isIdle() {
         return isPossible()

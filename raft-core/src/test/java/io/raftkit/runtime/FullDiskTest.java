@@ -1,8 +1,10 @@
 package io.raftkit.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.RaftNode;
+import io.raftkit.consensus.Message;
 import io.raftkit.error.DiskFullException;
 import io.raftkit.error.RaftException;
 import io.raftkit.fixtures.BareSnapshotStore;
@@ -14,6 +16,7 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.SnapshotMetadata;
 import io.raftkit.spi.DiskListener;
+import io.raftkit.spi.LogWrite;
 import io.raftkit.spi.NodeListener;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -23,6 +26,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -38,10 +42,19 @@ class FullDiskTest {
     private final Map<NodeId, FillableLog> logs = new TreeMap<>();
     private final List<String> events = new ArrayList<>();
     private List<RaftNode> nodes = List.of();
+    private boolean losesTimeoutNow;
 
     /** A log in memory. The test reports the state of its disk. */
     private static final class FillableLog extends OverridableLog {
         private DiskListener listener = DiskListener.NONE;
+
+        /** Writes complete only after this. */
+        private CompletableFuture<Void> space = CompletableFuture.completedFuture(null);
+
+        @Override
+        public CompletionStage<Void> write(LogWrite write) {
+            return super.write(write).thenCompose(done -> space);
+        }
 
         @Override
         public RecoveredLog recover(Context context) {
@@ -58,6 +71,8 @@ class FullDiskTest {
                 builder -> builder.members(members)
                         .stateMachine(new Echo())
                         .log(log)
+                        .transport(
+                                cluster.losing(id, message -> losesTimeoutNow && message instanceof Message.TimeoutNow))
                         .listener(new NodeListener() {
                             @Override
                             public void diskFull() {
@@ -188,19 +203,109 @@ class FullDiskTest {
         assertThat(soon(leader().propose(COMMAND))).isCompletedWithValue(COMMAND);
     }
 
-    /** Each leader hands over once. Once leadership comes back, it stays for a while. */
-    @Test
-    void leadershipDoesNotCirculateIfAllDisksAreFull() {
-        startThree();
-        List<NodeId> leaders = new ArrayList<>();
-        for (int second = 0; second < 30; second++) {
-            nodes.forEach(node -> disk(node).full());
+    private List<RaftNode> followers() {
+        return nodes.stream().filter(node -> !node.status().isLeader()).toList();
+    }
+
+    private void fill(List<RaftNode> some, int seconds) {
+        for (int second = 0; second < seconds; second++) {
+            some.forEach(node -> disk(node).full());
             loop.runFor(SECOND);
-            if (leaders.isEmpty() || !leaders.get(leaders.size() - 1).equals(leader().id())) {
-                leaders.add(leader().id());
-            }
         }
-        assertThat(leaders).hasSizeBetween(2, 4);
+    }
+
+    @Test
+    void leaderStaysAndAnswersQueriesUntilAnotherDiskHasRoom() {
+        startThree();
+        long term = leader().status().term();
+        fill(followers(), 1);
+        fill(nodes, 100);
+        assertThat(leader().status().term()).isEqualTo(term);
+        assertThat(soon(leader().query(COMMAND))).isCompletedWithValue(COMMAND);
+
+        RaftNode freed = followers().get(1);
+        disk(freed).hasRoom();
+        loop.runFor(SECOND);
+        assertThat(leader()).isSameAs(freed);
+    }
+
+    @Test
+    void leaderStaysAndAnswersQueriesWhileAWriteWaitsOnAllDisks() {
+        startThree();
+        CompletableFuture<Void> space = new CompletableFuture<>();
+        logs.values().forEach(log -> log.space = space);
+        CompletableFuture<Bytes> waiting = soon(leader().propose(COMMAND));
+        fill(nodes, 5);
+        assertThat(soon(leader().query(COMMAND))).isCompletedWithValue(COMMAND);
+
+        space.complete(null);
+        assertThat(soon(waiting)).isCompletedWithValue(COMMAND);
+    }
+
+    @Test
+    void stoppingLeaderHandsOverEvenIfAllDisksAreFull() {
+        startThree();
+        fill(nodes, 3);
+        cluster.stop(cluster.leaderId());
+        loop.run();
+        assertThat(soon(leader().query(COMMAND))).isCompletedWithValue(COMMAND);
+    }
+
+    @Test
+    void transfersPassOverAFullDisk() {
+        startThree();
+        RaftNode full = nodes.get(0);
+        fill(List.of(full), 1);
+        for (int time = 0; time < 4; time++) {
+            cluster.get(leader().administration().transferLeadership());
+            loop.runFor(SECOND / 2);
+            assertThat(leader()).isNotSameAs(full);
+        }
+        assertThatThrownBy(() -> cluster.get(leader().administration().transferLeadership(full.id())))
+                .hasMessageContaining("its disk is full");
+    }
+
+    @Test
+    void priorityCountsOnlyWhileTheDiskHasRoom() {
+        startThree();
+        RaftNode preferred = leader();
+        long term = preferred.status().term();
+        cluster.get(preferred
+                .administration()
+                .changeMembers(
+                        now -> now.with(now.member(preferred.id()).orElseThrow().withPriority(1))));
+        fill(List.of(preferred), 30);
+        assertThat(leader()).isNotSameAs(preferred);
+        assertThat(leader().status().term()).isEqualTo(term + 1);
+
+        disk(preferred).hasRoom();
+        loop.runFor(SECOND);
+        assertThat(leader()).isSameAs(preferred);
+    }
+
+    @Test
+    void failedHandoverIsFollowedByOneToAnotherVoter() {
+        startThree();
+        RaftNode full = leader();
+        RaftNode second = followers().get(1);
+        losesTimeoutNow = true;
+        disk(full).full();
+        loop.runFor(SECOND / 2);
+        losesTimeoutNow = false;
+        loop.runFor(SECOND);
+        assertThat(leader()).isSameAs(second);
+    }
+
+    @Test
+    void pauseBetweenFailedHandoversStaysShort() {
+        startThree();
+        RaftNode full = leader();
+        losesTimeoutNow = true;
+        fill(List.of(full), 200);
+        assertThat(leader()).isSameAs(full);
+        losesTimeoutNow = false;
+        fill(List.of(full), 9);
+        assertThat(leader()).isNotSameAs(full);
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.raftkit.fixtures.VirtualHosts;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
+import io.raftkit.spi.DiskListener;
 import io.raftkit.spi.Envelope;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.LogStore;
@@ -50,6 +51,9 @@ final class WatchedHosts {
 
     /** The writes of a host complete only after this. */
     final Map<String, CompletableFuture<Void>> disks = new HashMap<>();
+
+    /** For each host, the listeners of its replicas' logs. */
+    private final Map<String, List<DiskListener>> diskListeners = new HashMap<>();
 
     /** The tasks that wait for a host's state machines, while those are blocked. */
     final Map<String, List<Runnable>> blocked = new HashMap<>();
@@ -181,10 +185,19 @@ final class WatchedHosts {
         }
     }
 
+    List<DiskListener> diskListeners(String id) {
+        return diskListeners.computeIfAbsent(id, any -> new ArrayList<>());
+    }
+
     private SharedLog log(String id) {
-        Interceptor writes = (method, arguments, original) -> method.equals("write") && disks.containsKey(id)
-                ? ((CompletionStage<?>) original.call()).thenCompose(done -> Objects.requireNonNull(disks.get(id)))
-                : original.call();
+        Interceptor writes = (method, arguments, original) -> {
+            if (method.equals("recover")) {
+                diskListeners(id).add(((LogStore.Context) arguments[0]).listener());
+            }
+            return method.equals("write") && disks.containsKey(id)
+                    ? ((CompletionStage<?>) original.call()).thenCompose(done -> Objects.requireNonNull(disks.get(id)))
+                    : original.call();
+        };
         return intercept(
                 SharedLog.class,
                 hosts.log(id),

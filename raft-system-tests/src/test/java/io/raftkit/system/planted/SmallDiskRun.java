@@ -3,7 +3,9 @@ package io.raftkit.system.planted;
 import static io.raftkit.system.planted.HostSeedRunner.SEGMENT_BYTES;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Configuration;
 import io.raftkit.model.NodeHealth;
+import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.spi.LogStore;
 import io.raftkit.storage.mapdb.MapDbLogStore;
@@ -26,12 +28,19 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * clients write more than that disk holds, while it stalls, its node crashes, or another voter goes down. Nobody frees
  * space, yet writes must resume before that voter returns. Snapshots and states have a disk of their own.
  *
+ * <p>At the end, another program fills one disk for good, and the leadership changes in several ways. Writes must
+ * resume soon after each, because a majority has room.
+ *
  * <p>No compaction can free uncommitted entries, so each disk holds {@code maxUncommittedBytes} and three segments.
  */
 final class SmallDiskRun {
     private static final int ROUNDS = 4;
     private static final int BURSTS = 40;
     private static final int MAX_TIMEOUTS = 300;
+    private static final int LEADER_CHANGES = 5;
+
+    /** Enough for split votes, an election that the full node wins, and its handover. */
+    private static final int MAX_TIMEOUTS_WITH_ROOM = 10;
 
     private final SplittableRandom random;
     private final boolean isShared;
@@ -91,7 +100,55 @@ final class SmallDiskRun {
             nodes.forEach(SimulatedNode::start);
             requireWrites();
         }
-        return wasFullWithoutVoter;
+        boolean wasFullInARound = wasFullWithoutVoter;
+        fillDiskForGood();
+        for (int i = 0; i < LEADER_CHANGES; i++) {
+            nodes.stream().filter(SimulatedNode::isLeading).findFirst().ifPresent(this::changeLeader);
+            pass(2 * cluster.timeout());
+            nodes.forEach(SimulatedNode::start);
+            requireWriteByMajority();
+        }
+        return wasFullInARound;
+    }
+
+    /** Stops writing at the first report, so that the last segment still has room for the node to win elections. */
+    private void fillDiskForGood() {
+        nodes.forEach(node -> node.faults().limitLog(Long.MAX_VALUE));
+        small.faults().fill(Long.MAX_VALUE);
+        for (int i = 0; i < 10 * BURSTS && !isFull(small); i++) {
+            requireWriteByMajority();
+        }
+    }
+
+    private void changeLeader(SimulatedNode leader) {
+        NodeStatus status = leader.status().orElseThrow();
+        Configuration members = status.configuration();
+        switch (random.nextInt(5)) {
+            case 0 -> cluster.adminRequests().transfer(leader, null);
+            case 1 -> cluster.adminRequests().transfer(leader, small.id());
+            case 2 -> leader.stop();
+            case 3 -> cluster.crash(leader.id());
+            default -> {
+                Configuration preferringFull =
+                        members.with(members.member(small.id()).orElseThrow().withPriority(1));
+                cluster.adminRequests().change(leader, preferringFull, status.configurationIndex());
+            }
+        }
+    }
+
+    private void requireWriteByMajority() {
+        AtomicBoolean isAcknowledged = new AtomicBoolean();
+        for (int i = 0; i < MAX_TIMEOUTS_WITH_ROOM; i++) {
+            propose(() -> isAcknowledged.set(true));
+            if (cluster.run(cluster.time().now() + cluster.timeout(), isAcknowledged::get)) {
+                return;
+            }
+        }
+        throw cluster.failure(
+                "Majority With Room Writes",
+                "writes did not resume: "
+                        + nodes.stream().map(SmallDiskRun::describe).toList(),
+                null);
     }
 
     private void fillDisk() {
