@@ -230,6 +230,11 @@ public final class SimulatedCluster implements Machines {
         if (isCalm && kind != FaultKind.REQUEST && kind != FaultKind.POWER) {
             return; // a calm period allows only administrative requests and starts of spare nodes
         }
+        injectEvenIfCalm(kind, what, action);
+    }
+
+    /** Like {@link #inject}, for a sequence of faults that no other fault should disturb. */
+    public void injectEvenIfCalm(FaultKind kind, Supplier<String> what, Runnable action) {
         schedule.admit(kind, time.now(), what).ifPresent(fault -> {
             if (kind.isNoted()) {
                 note(fault.what());

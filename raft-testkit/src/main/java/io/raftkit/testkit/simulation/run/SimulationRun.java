@@ -5,6 +5,7 @@ import io.raftkit.testkit.simulation.cluster.SimulatedCluster;
 import io.raftkit.testkit.simulation.fault.CriticalEventDetector;
 import io.raftkit.testkit.simulation.fault.GreyFailures;
 import io.raftkit.testkit.simulation.fault.HardwareFaults;
+import io.raftkit.testkit.simulation.fault.LeaseFaults;
 import io.raftkit.testkit.simulation.fault.LeaseGrant;
 import io.raftkit.testkit.simulation.fault.MembershipChurn;
 import io.raftkit.testkit.simulation.fault.Nemesis;
@@ -35,6 +36,7 @@ public final class SimulationRun {
     private final Relocations relocations;
     private final Upgrades upgrades;
     private final LeaseGrant leases;
+    private final LeaseFaults leaseFaults;
     private final SplittableRandom random;
     private final @Nullable HistoryExpectation expectation;
     private final @Nullable ClientHistory history;
@@ -66,7 +68,10 @@ public final class SimulationRun {
                 plan.faults().downNanos(),
                 new SplittableRandom(cluster.seed()).split());
         this.leases = new LeaseGrant(cluster, plan.hardware().leaseMillis());
-        plan.pace().alternate(cluster.time(), faultPhaseEnd(), cluster::calm);
+        this.leaseFaults =
+                new LeaseFaults(cluster, new SplittableRandom(~plan.hardware().seed()).split());
+        boolean allowsLateMessages = plan.latestNanos() > 0;
+        plan.pace().alternate(cluster.time(), faultPhaseEnd(), allowsLateMessages ? leaseFaults::calm : cluster::calm);
         cluster.observers().add(nemesis);
         cluster.observers().add(grey);
         cluster.observers().add(new TransitionDetector(node -> {
@@ -75,6 +80,7 @@ public final class SimulationRun {
         }));
         cluster.observers().add(stateTriggered);
         cluster.observers().add(hardware);
+        cluster.observers().add(leaseFaults);
         cluster.observers().add(new CriticalEventDetector(stateTriggered::onCriticalEvent));
         if (plan.readsAtStaleLeaders()) {
             cluster.observers().add(staleLeaderReads);
@@ -138,6 +144,7 @@ public final class SimulationRun {
         relocations.stop();
         upgrades.stop();
         leases.stop();
+        leaseFaults.stop();
         cluster.endFaults();
         cluster.note("all faults end: the cluster must make progress from now on");
         cluster.extension().afterFaults(workload::stop);
