@@ -17,7 +17,6 @@ module io.raftkit.client {
             io.raftkit.cli,
             io.raftkit.server;
     exports io.raftkit.client.backup to
-            io.raftkit.cli,
             io.raftkit.server;
     exports io.raftkit.client.jobs to
             io.raftkit.cli,

@@ -17,13 +17,16 @@ module io.raftkit.core {
     exports io.raftkit.recovery;
     exports io.raftkit.spi;
     exports io.raftkit.typed;
-
     // Only Message, its subtypes and ThreadEventLoops are API.
     exports io.raftkit.consensus;
     exports io.raftkit.runtime;
 
     // Not API. Build tools put raft-testkit on the class path, which no qualified export reaches.
     exports io.raftkit.session;
+    exports io.raftkit.backup to
+            io.raftkit.cli,
+            io.raftkit.client,
+            io.raftkit.snapshot;
     exports io.raftkit.codec.v1 to
             com.google.protobuf;
     exports io.raftkit.damage to

@@ -75,16 +75,21 @@ abstract class ThreeHosts {
     }
 
     void startWithHttpOnlyAtN1() throws IOException {
+        useClusterFile(1);
+        start(1, 2, 3);
+    }
+
+    /** Lets the hosts know each other's ports. Only the first {@code withHttp} hosts have HTTP. */
+    void useClusterFile(int withHttp) throws IOException {
         String nodes = IntStream.range(0, HOSTS)
                 .mapToObj(i -> "'n%1$d': {'id': 'n%1$d', 'addr': '%2$s', 'clients': '%3$s'%4$s}"
                         .formatted(
                                 i + 1,
                                 members.get(i).substring(1),
                                 clients.get(i),
-                                i == 0 ? ", 'http': '" + http.get(0) + "'" : ""))
+                                i < withHttp ? ", 'http': '" + http.get(i) + "'" : ""))
                 .collect(Collectors.joining(",", "{", "}"));
         clusterFile = Files.writeString(directory.resolve("cluster.json"), nodes.replace('\'', '"'));
-        start(1, 2, 3);
     }
 
     Path data(int number) {

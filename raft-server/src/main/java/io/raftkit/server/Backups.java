@@ -32,6 +32,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Saves a running cluster in a file, and starts a new cluster from such a file. Neither needs the state machine, so
@@ -43,6 +45,8 @@ import java.util.concurrent.ExecutionException;
  * }</pre>
  */
 public final class Backups {
+    private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
+
     /** Called repeatedly, on the thread that saves or restores. */
     @FunctionalInterface
     public interface Progress {
@@ -199,13 +203,16 @@ public final class Backups {
 
     /**
      * The backups in a directory written by {@code raftkit backup --all-groups}, for {@code RemoteHosts.restoreGroups}.
+     * Logs a warning if groups may be missing because a host did not answer during the backup.
      *
      * @return a new map, from which you can remove groups
      * @throws IOException if the backup is unfinished, or the files differ from its manifest
      */
     public static Map<GroupId, BackupSource> groupsIn(Path directory) throws IOException {
         Map<GroupId, BackupSource> backups = new TreeMap<>();
-        new BackupDirectory(directory).files().forEach((group, file) -> backups.put(group, () -> open(file)));
+        BackupDirectory source = new BackupDirectory(directory);
+        source.files().forEach((group, file) -> backups.put(group, () -> open(file)));
+        source.warning().ifPresent(LOG::warn);
         return backups;
     }
 

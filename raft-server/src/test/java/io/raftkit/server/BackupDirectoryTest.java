@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkit.fixtures.Counter;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
+import io.raftkit.model.NodeId;
 import io.raftkit.server.setup.BackupDirectory;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -60,6 +61,20 @@ class BackupDirectoryTest {
         Files.delete(directory.file(B));
 
         assertRefused("manifest is damaged");
+    }
+
+    @Test
+    void backupWithSilentHostsIsRestorableButNoBaselineAndIsRefusedIfTruncated() throws IOException {
+        directory.finish(List.of(A, B), List.of(NodeId.of("n3"), NodeId.of("kv-4.a_b")));
+
+        assertThat(Backups.groupsIn(directory.path())).containsOnlyKeys(A, B);
+        assertThat(directory.warning().orElseThrow()).contains("n3,kv-4.a_b");
+        assertThatThrownBy(() -> BackupDirectory.groupsIn(directory.path())).hasMessageContaining("n3,kv-4.a_b");
+        String whole = Files.readString(directory.manifest()).strip();
+        for (int length = 0; length < whole.length(); length++) {
+            Files.writeString(directory.manifest(), whole.substring(0, length));
+            assertThatThrownBy(directory::files).isInstanceOf(IOException.class);
+        }
     }
 
     private void save(GroupId group, String count) throws IOException {

@@ -20,7 +20,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 
-/** Verifies, copies and reads snapshot files, also while a server is writing others. */
+/**
+ * Verifies, copies and reads snapshot files, also while a server is writing others. A saved answer of
+ * {@code POST /backup} is accepted in place of a snapshot file.
+ */
 public final class SnapshotArchive {
     private static final int BUFFER_BYTES = 1 << 20;
 
@@ -45,8 +48,8 @@ public final class SnapshotArchive {
     }
 
     private static boolean isIntact(Path file) throws IOException {
-        try {
-            describe(file);
+        try (FileChannel channel = FileChannel.open(file, READ)) {
+            SnapshotFormat.read(channel, file);
             return true;
         } catch (DamagedSnapshotException e) {
             return false; // an older snapshot may be intact
@@ -62,6 +65,12 @@ public final class SnapshotArchive {
         if (Files.isDirectory(file)) {
             throw new IOException(file + " is a directory, not a snapshot file");
         }
+        if (HttpBackupFile.matches(file)) {
+            try (SnapshotStream backup = HttpBackupFile.open(file)) {
+                return backup.snapshot();
+            }
+        }
+
         try (FileChannel channel = FileChannel.open(file, READ)) {
             return SnapshotFormat.read(channel, file).snapshot();
         }
@@ -73,6 +82,12 @@ public final class SnapshotArchive {
      * @throws IOException if the header is damaged, or the file is not a snapshot
      */
     public static Optional<SnapshotStream.Origin> origin(Path file) throws IOException {
+        if (HttpBackupFile.matches(file)) {
+            try (SnapshotStream backup = HttpBackupFile.open(file)) {
+                return backup.origin();
+            }
+        }
+
         try (FileChannel channel = FileChannel.open(file, READ)) {
             SnapshotHeader header = SnapshotHeader.read(channel, file);
             return Optional.ofNullable(header.origin())
@@ -83,11 +98,15 @@ public final class SnapshotArchive {
 
     /**
      * Opens the state in a snapshot file. The stream verifies each chunk before it returns any of its bytes, and each
-     * hard-linked state file before it returns the last byte.
+     * hard-linked state file before it returns the last byte. A saved HTTP answer has only one checksum, which is
+     * verified before the last byte.
      *
      * @throws IOException if the file is damaged or not a snapshot; the stream throws it, too
      */
     public static InputStream open(Path file) throws IOException {
+        if (HttpBackupFile.matches(file)) {
+            return HttpBackupFile.open(file).state();
+        }
         FileChannel channel = FileChannel.open(file, READ);
         try {
             return new StateInput(channel, file, SnapshotFormat.read(channel, file), 0, new StateInput.Listener() {
@@ -133,7 +152,7 @@ public final class SnapshotArchive {
      */
     public static Snapshot copy(Path from, Path to, LongConsumer copied) throws IOException {
         requireNew(to);
-        if (hasLinkedFiles(from)) {
+        if (HttpBackupFile.matches(from) || hasLinkedFiles(from)) {
             try (SnapshotStream source = new SnapshotStream(describe(from), open(from))) {
                 return save(origin(from).map(source::from).orElse(source), to, copied);
             }

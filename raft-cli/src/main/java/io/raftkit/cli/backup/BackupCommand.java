@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
             "  raftkit backup backups/monday --all-groups",
             "  raftkit backup backups/tuesday --all-groups --manifest backups/monday",
             "",
-            "Exit codes: 0 if the file is complete, 1 if there is none, 2 on wrong usage."
+            "Exit codes: 0 if the file is complete, 1 if there is none or groups may be missing, 2 on wrong usage."
         })
 public final class BackupCommand implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "The new file; with --all-groups, a new or empty directory.")

@@ -9,6 +9,7 @@ import io.raftkit.deployment.ReplicaFacts;
 import io.raftkit.error.RaftException;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.GroupId;
+import io.raftkit.model.NodeId;
 import io.raftkit.server.setup.BackupDirectory;
 import io.raftkit.server.setup.ErrorText;
 import io.raftkit.snapshot.SnapshotArchive;
@@ -18,6 +19,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** Saves all groups of running hosts in a directory. A group that fails does not stop the others. */
@@ -67,14 +71,21 @@ final class GroupBackups {
                         + String.join("; ", failures.subList(0, Math.min(failures.size(), MAX_REASONS)))
                         + (failures.size() > MAX_REASONS ? "; and more" : ""));
             }
-            lost.requireComplete(
-                    deployment.survey(), vanished > 0 ? saved : total + " groups are saved in " + directory);
-            backups.finish(names);
-            cluster.done(saved + ", " + bytes + " bytes of state"
-                    + (differing.isEmpty()
-                            ? ""
-                            : ". The data of " + differing
-                                    + " may be wrong, because their replicas differ: see 'raftkit status'")
+            if (vanished == 0) {
+                Set<NodeId> silent = new TreeSet<>(deployment.survey().silent().keySet());
+                silent.removeAll(lost.ids());
+                backups.finish(names, silent);
+            }
+            String caveat = differing.isEmpty()
+                    ? ""
+                    : ". The data of " + differing
+                            + " may be wrong, because their replicas differ: see 'raftkit status'";
+            Optional<String> doubt = lost.doubt(deployment.survey());
+            if (doubt.isPresent()) {
+                throw new IOException((vanished > 0 ? saved : total + " groups are saved in " + directory) + ", but "
+                        + doubt.get() + caveat);
+            }
+            cluster.done(saved + ", " + bytes + " bytes of state" + caveat
                     + deployment.note().map(note -> ". " + note).orElse(""));
         }
         return 0;

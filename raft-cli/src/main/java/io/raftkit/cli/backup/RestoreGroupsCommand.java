@@ -154,6 +154,7 @@ public final class RestoreGroupsCommand implements Callable<Integer> {
         if (Files.notExists(directory.manifest())) {
             servers.progress("warning: " + source + " has no manifest, so a missing file is not noticed");
         }
+        directory.warning().ifPresent(servers::warning);
         return directory.files();
     }
 

@@ -59,7 +59,7 @@ public final class Cluster extends ServerOptions {
     /** The HTTP server that the options select; for a group, one that has a replica. */
     HttpAccess http() throws IOException {
         requireOneGroup();
-        return group == null ? server() : new HttpHosts(server()).find(group);
+        return group == null ? server() : httpHosts().find(group);
     }
 
     /** The cluster that the options select, through a {@link #client}. */

@@ -2,9 +2,9 @@ package io.raftkit.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftkit.backup.BackupPiece;
+import io.raftkit.backup.BackupReceiver;
 import io.raftkit.client.admin.FailureCode;
-import io.raftkit.client.backup.BackupReceiver;
-import io.raftkit.client.backup.BackupSender;
 import io.raftkit.error.RaftException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
@@ -33,6 +33,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +42,13 @@ import org.jspecify.annotations.Nullable;
 final class HttpAccess implements ClusterAccess {
     /** A server answers a membership change within 8 s, or reports that it is still in progress. */
     static final Duration LIMIT = Duration.ofSeconds(20);
+
+    /** Gives each request a thread, so that silent servers are awaited together. */
+    static final Executor IN_PARALLEL = request -> {
+        Thread thread = new Thread(request, "raftkit-request");
+        thread.setDaemon(true);
+        thread.start();
+    };
 
     private static final int MAX_REASON_BYTES = 4096;
 
@@ -81,6 +90,11 @@ final class HttpAccess implements ClusterAccess {
     /** Whether a request has failed because the server has no such route or group. */
     static boolean isNotFound(IOException failure) {
         return failure instanceof Refusal refusal && refusal.status == HttpURLConnection.HTTP_NOT_FOUND;
+    }
+
+    /** Whether an HTTPS port has refused plain HTTP. */
+    static boolean needsHttps(Exception failure) {
+        return failure instanceof Refusal refusal && Phrase.NEEDS_HTTPS.isIn(refusal.reason);
     }
 
     /**
@@ -131,14 +145,14 @@ final class HttpAccess implements ClusterAccess {
 
     /** Sends a request for work that may go on after the answer, and returns whether it is complete. */
     boolean complete(String method, String path, byte[] body) throws IOException {
-        return isComplete(exchange(method, path, body));
+        return isComplete(exchange(method, path, body, LIMIT));
     }
 
     private HttpResponse<String> exchange(String method, String path, String body) throws IOException {
-        return exchange(method, path, body.getBytes(StandardCharsets.UTF_8));
+        return exchange(method, path, body.getBytes(StandardCharsets.UTF_8), LIMIT);
     }
 
-    private HttpResponse<String> exchange(String method, String path, byte[] body) throws IOException {
+    private HttpResponse<String> exchange(String method, String path, byte[] body, Duration limit) throws IOException {
         HttpRequest.Builder request = HttpRequest.newBuilder(uri(path));
         if (!token.isEmpty()) {
             request.header("Authorization", "Bearer " + token);
@@ -147,7 +161,7 @@ final class HttpAccess implements ClusterAccess {
             HttpResponse<String> response = link.client()
                     .send(
                             request.method(method, BodyPublishers.ofByteArray(body))
-                                    .timeout(LIMIT)
+                                    .timeout(limit)
                                     .build(),
                             BodyHandlers.ofString());
             if (response.statusCode() >= HttpURLConnection.HTTP_MULT_CHOICE) {
@@ -200,7 +214,11 @@ final class HttpAccess implements ClusterAccess {
     }
 
     JsonNode get(String path) throws IOException {
-        return Cluster.JSON.readTree(send("GET", path, ""));
+        return get(path, LIMIT);
+    }
+
+    JsonNode get(String path, Duration limit) throws IOException {
+        return Cluster.JSON.readTree(exchange("GET", path, new byte[0], limit).body());
     }
 
     @Override
@@ -222,10 +240,14 @@ final class HttpAccess implements ClusterAccess {
     public Map<String, ServerView> servers() throws IOException {
         String self = get("/status").path("id").asText();
         ServerView own = view(self);
-        Map<String, ServerView> servers = new LinkedHashMap<>();
-        for (JsonNode id : get("/ui/nodes").path("nodes")) {
-            servers.put(id.asText(), id.asText().equals(self) ? own : other(id.asText(), self, own));
+        Map<String, CompletableFuture<ServerView>> views = new LinkedHashMap<>();
+        for (JsonNode node : get("/ui/nodes").path("nodes")) {
+            String id = node.asText();
+            views.put(
+                    id, CompletableFuture.supplyAsync(() -> id.equals(self) ? own : other(id, self, own), IN_PARALLEL));
         }
+        Map<String, ServerView> servers = new LinkedHashMap<>();
+        views.forEach((id, view) -> servers.put(id, view.join()));
         servers.putIfAbsent(self, own); // a removed server is not in its own member list
         return servers;
     }
@@ -373,13 +395,7 @@ final class HttpAccess implements ClusterAccess {
             @Override
             public Bytes next() throws IOException {
                 try {
-                    int length = body.readInt();
-                    if (length < 0 || length > BackupSender.MAX_PIECE_BYTES) {
-                        throw new IOException("the response is not a backup");
-                    }
-                    byte[] piece = new byte[length];
-                    body.readFully(piece);
-                    return Bytes.wrap(piece);
+                    return BackupPiece.read(body);
                 } catch (IOException e) {
                     throw new IOException("the answer of " + server + " is incomplete", e);
                 }

@@ -37,9 +37,9 @@ final class HttpHosts implements HostsAccess {
     /** The Raft addresses of the hosts that calls of {@link #survey} have found so far. */
     private final Map<NodeId, String> addresses = new HashMap<>();
 
-    HttpHosts(HttpAccess first) {
+    HttpHosts(HttpAccess first, List<String> excused) {
         this.first = first;
-        this.jobs = new HttpJobs(first);
+        this.jobs = new HttpJobs(first, excused);
     }
 
     @Override

@@ -11,16 +11,17 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.ServerRole;
-import io.raftkit.phrases.Phrase;
 import io.raftkit.server.setup.ErrorText;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.util.ArrayDeque;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Deque;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -28,7 +29,14 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.CompletionService;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -36,9 +44,12 @@ import java.util.stream.Stream;
  * discovered ones. Not modified after construction.
  */
 final class HttpSurvey {
+    /** The wait for an excused host. A slower one is still found at its client port, through the {@link #relay}. */
+    private static final Duration EXCUSED_LIMIT = Duration.ofSeconds(2);
+
     private static final String NO_HTTP = "its HTTP address is not known";
 
-    private final Map<NodeId, HttpAccess> servers = new LinkedHashMap<>();
+    private final Map<NodeId, HttpAccess> servers;
 
     /** The known hosts that cannot be reached over HTTP, each with the reason. */
     private final Map<NodeId, String> problems = new TreeMap<>();
@@ -48,47 +59,109 @@ final class HttpSurvey {
 
     private final Map<NodeId, JsonNode> statuses = new HashMap<>();
 
-    /** Starting at {@code first}, asks each host for the other hosts that it knows. */
-    HttpSurvey(HttpAccess first) throws IOException {
+    /** The hosts that are not known to be down, and for which no host has reported an HTTP address. */
+    private final Set<NodeId> withoutHttp = new TreeSet<>();
+
+    private final Set<NodeId> needingHttps = new TreeSet<>();
+
+    /** The hosts to which another host has a Raft connection. They run, so they get the usual time even if excused. */
+    private final Set<NodeId> connected = new HashSet<>();
+
+    private record Port(NodeId host, String address) {}
+
+    /** Starting at {@code first}, asks each host for the other hosts that it knows, as soon as any host names it. */
+    HttpSurvey(HttpAccess first, Predicate<NodeId> isExcused) throws IOException {
         JsonNode own = first.get("/status");
         if (!isOfHost(own)) {
             throw new IOException(first + " is a standalone node, not a host of groups");
         }
-        servers.put(id(own.path("id")), first);
-        statuses.put(id(own.path("id")), own);
-        Set<String> tried = new HashSet<>();
-        Deque<JsonNode> named = new ArrayDeque<>();
-        own.path("hosts").forEach(named::add);
-        for (JsonNode host = named.poll(); host != null; host = named.poll()) {
-            NodeId id = id(host.path("id"));
-            String http = host.path("http").asText("");
-            addresses.putIfAbsent(id, host.path("addr").asText());
-            if (servers.containsKey(id)) {
-                continue;
+        NodeId self = id(own.path("id"));
+        servers = new TreeMap<>(
+                Comparator.comparing((NodeId id) -> !id.equals(self)).thenComparing(id -> id));
+        Set<Port> waiting = new LinkedHashSet<>(found(self, first, own));
+        Set<Port> tried = new HashSet<>();
+        IdentityHashMap<Future<JsonNode>, Port> pending = new IdentityHashMap<>();
+        CompletionService<JsonNode> requests = new ExecutorCompletionService<>(HttpAccess.IN_PARALLEL);
+        while (!waiting.isEmpty()) {
+            for (Port port : waiting) {
+                // HTTPS expects one id at an address at a time, and a new host may have the address of a dead one.
+                if (pending.values().stream().noneMatch(other -> other.address().equals(port.address()))) {
+                    HttpAccess server = first.at(port.host(), port.address());
+                    boolean seemsDead = isExcused.test(port.host()) && !connected.contains(port.host());
+                    Duration limit = seemsDead ? EXCUSED_LIMIT : HttpAccess.LIMIT;
+                    pending.put(requests.submit(() -> server.get("/status", limit)), port);
+                }
             }
-            if (http.isEmpty()) {
-                problems.putIfAbsent(id, host.path("connected").asBoolean(true) ? NO_HTTP : "it is not connected");
-            } else if (tried.add(id + "=" + http)) {
-                ask(id, first.at(id, http))
-                        .ifPresent(status -> status.path("hosts").forEach(named::add));
+            Future<JsonNode> answer = await(requests::take);
+            Port port = Objects.requireNonNull(pending.remove(answer));
+            tried.add(port);
+            if (!servers.containsKey(port.host())) {
+                waiting.addAll(answered(port.host(), first.at(port.host(), port.address()), answer));
             }
+            waiting.removeIf(each -> tried.contains(each) || servers.containsKey(each.host()));
         }
     }
 
-    private Optional<JsonNode> ask(NodeId id, HttpAccess server) {
+    /** Records the outcome of a request, and returns the ports that it names. */
+    private List<Port> answered(NodeId id, HttpAccess server, Future<JsonNode> answer) {
+        withoutHttp.remove(id);
         try {
-            JsonNode status = server.get("/status");
+            JsonNode status = await(answer::get);
             if (isOfHost(status) && status.path("id").asText().equals(id.value())) {
-                servers.put(id, server);
-                statuses.put(id, status);
-                problems.remove(id);
-                return Optional.of(status);
+                return found(id, server, status);
             }
             problems.put(id, "the server at " + server + " is not the host " + id);
         } catch (IOException e) {
-            problems.put(id, e.getCause() instanceof ConnectException ? "no server at " + server : ErrorText.of(e));
+            boolean isRefused = e.getCause() instanceof ConnectException;
+            problems.put(id, isRefused ? "no server at " + server : ErrorText.of(e));
+            if (HttpAccess.needsHttps(e)) {
+                needingHttps.add(id);
+            }
         }
-        return Optional.empty();
+        return List.of();
+    }
+
+    /** Records a host that has answered, and returns the ports of the hosts that it knows and that have not. */
+    private List<Port> found(NodeId host, HttpAccess server, JsonNode status) throws IOException {
+        servers.put(host, server);
+        statuses.put(host, status);
+        problems.remove(host);
+        List<Port> named = new ArrayList<>();
+        for (JsonNode other : status.path("hosts")) {
+            NodeId id = id(other.path("id"));
+            String http = other.path("http").asText("");
+            addresses.putIfAbsent(id, other.path("addr").asText());
+            if (servers.containsKey(id)) {
+                continue;
+            }
+            if (other.path("connected").asBoolean()) {
+                connected.add(id);
+            }
+            if (!http.isEmpty()) {
+                named.add(new Port(id, http));
+            } else if (!other.path("connected").asBoolean(true)) {
+                problems.putIfAbsent(id, "it is not connected");
+            } else if (problems.putIfAbsent(id, NO_HTTP) == null) {
+                withoutHttp.add(id);
+            }
+        }
+        return named;
+    }
+
+    private interface Wait<T> {
+        T get() throws InterruptedException, ExecutionException;
+    }
+
+    private static <T> T await(Wait<T> wait) throws IOException {
+        try {
+            return wait.get();
+        } catch (ExecutionException e) {
+            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+            throw cause instanceof IOException failure ? failure : new IOException(cause.getMessage(), cause);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", e);
+        }
     }
 
     private static NodeId id(JsonNode value) throws IOException {
@@ -99,7 +172,7 @@ final class HttpSurvey {
         return status.has("groups");
     }
 
-    /** The hosts that have answered over HTTP, in the order in which they were found. */
+    /** The hosts that have answered over HTTP: the first one, and then the others by id. */
     Map<NodeId, HttpAccess> servers() {
         return servers;
     }
@@ -114,9 +187,7 @@ final class HttpSurvey {
 
     /** The hosts that were not asked because they have no usable HTTP port. They are not known to be down. */
     List<NodeId> withoutHttp() {
-        return problems.keySet().stream()
-                .filter(id -> NO_HTTP.equals(problems.get(id)))
-                .toList();
+        return List.copyOf(withoutHttp);
     }
 
     private boolean knowsSteps(NodeId host) {
@@ -133,21 +204,24 @@ final class HttpSurvey {
     Survey survey() throws IOException {
         List<HostFacts> answers = new ArrayList<>();
         Map<NodeId, String> failures = new TreeMap<>(problems);
-        servers.forEach((id, server) -> {
+        Set<NodeId> secured = new TreeSet<>(needingHttps);
+        Map<NodeId, FutureTask<HostFacts>> requests = new LinkedHashMap<>();
+        servers.forEach((id, server) -> requests.put(id, new FutureTask<>(() -> facts(id, server))));
+        requests.values().forEach(HttpAccess.IN_PARALLEL::execute);
+        requests.forEach((id, request) -> {
             try {
-                answers.add(facts(id, server));
-            } catch (IOException | IllegalArgumentException e) {
+                answers.add(await(request::get));
+            } catch (IOException e) {
                 failures.put(id, ErrorText.of(e));
+                if (HttpAccess.needsHttps(e)) {
+                    secured.add(id);
+                }
             }
         });
         if (answers.isEmpty()) {
             throw new IOException(String.join("; ", failures.values()));
         }
-        failures.forEach((id, reason) -> {
-            if (Phrase.NEEDS_HTTPS.isIn(reason)) {
-                forwardedFacts(id).ifPresent(answers::add);
-            }
-        });
+        secured.forEach(id -> forwardedFacts(id).ifPresent(answers::add));
         Survey direct = Survey.of(answers, failures);
         HttpAccess relay = relay().orElse(null);
         if (direct.silent().isEmpty() || relay == null) {
@@ -156,9 +230,9 @@ final class HttpSurvey {
         try {
             Survey relayed = DeploymentText.survey(Bytes.utf8(relay.send("GET", "/groups?facts=all", "")));
             answers.addAll(relayed.hosts().values());
-            relayed.silent().forEach((id, reason) -> failures.merge(id, reason, HttpSurvey::both));
+            relayed.silent().forEach((id, reason) -> failures.merge(id, reason, (old, any) -> both(id, old, reason)));
         } catch (IOException | IllegalArgumentException e) {
-            failures.replaceAll((id, reason) -> both(reason, ErrorText.of(e)));
+            failures.replaceAll((id, reason) -> both(id, reason, ErrorText.of(e)));
         }
         return Survey.of(answers, failures);
     }
@@ -176,8 +250,8 @@ final class HttpSurvey {
         }
     }
 
-    private static String both(String overHttp, String atClientPort) {
-        return overHttp.equals(NO_HTTP) ? NO_HTTP + ", and " + atClientPort : overHttp;
+    private String both(NodeId host, String overHttp, String atClientPort) {
+        return withoutHttp.contains(host) ? NO_HTTP + ", and " + atClientPort : overHttp;
     }
 
     private HostFacts facts(NodeId id, HttpAccess server) throws IOException {

@@ -48,7 +48,7 @@ public final class JobOptions {
             printPlan(on, hosts, goal);
             return;
         }
-        List<String> warnings = await(new Job(hosts, goal, absent.ids()).run(on::progress));
+        List<String> warnings = await(job(hosts, goal).run(on::progress));
         if (on.isJson()) {
             on.out()
                     .println(ServerOptions.JSON
@@ -67,7 +67,7 @@ public final class JobOptions {
 
     /** Prints the job's plan without running it. Then fails if the plan has obstacles that would stop the job. */
     public void printPlan(ServerOptions on, Hosts hosts, Goal goal) throws IOException {
-        Plan plan = await(new Job(hosts, goal, absent.ids()).plan());
+        Plan plan = await(job(hosts, goal).plan());
         List<String> tasks = plan.tasks().stream().map(Task::toString).toList();
         if (on.isJson()) {
             on.out()
@@ -85,6 +85,13 @@ public final class JobOptions {
         if (!plan.obstacles().isEmpty()) {
             throw new IOException("the job cannot be completed: " + String.join("; ", plan.obstacles()));
         }
+    }
+
+    private Job job(Hosts hosts, Goal goal) throws IOException {
+        if (hosts instanceof HttpJobs http) {
+            http.excuse(goal.lost()); // client ports give up on any silent host soon
+        }
+        return new Job(hosts, goal, absent.ids());
     }
 
     private static <T> T await(CompletableFuture<T> work) throws IOException {

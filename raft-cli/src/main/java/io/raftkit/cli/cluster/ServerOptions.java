@@ -114,7 +114,11 @@ public class ServerOptions {
 
     /** Connects to the hosts of groups that the options select. */
     public HostsAccess hosts() throws IOException {
-        return clients == null ? new HttpHosts(server()) : new ClientHosts(client(), clientPorts());
+        return clients == null ? httpHosts() : new ClientHosts(client(), clientPorts());
+    }
+
+    HttpHosts httpHosts() throws IOException {
+        return new HttpHosts(server(), ExcusedHosts.namesIn(Objects.requireNonNull(command)));
     }
 
     boolean usesClientPorts() {
@@ -249,8 +253,17 @@ public class ServerOptions {
 
     /** Prints an error line to standard error, for a command that fails after its regular output. */
     void error(String line) {
+        printToErrors("error: " + line);
+    }
+
+    /** Prints a warning to standard error, so that {@code --json} does not hide it. */
+    public void warning(String line) {
+        printToErrors("warning: " + line);
+    }
+
+    private void printToErrors(String line) {
         PrintWriter errors = Objects.requireNonNull(command).commandLine().getErr();
-        errors.println("error: " + Output.printable(line));
+        errors.println(Output.printable(line));
         errors.flush();
     }
 

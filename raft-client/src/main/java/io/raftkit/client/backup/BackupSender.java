@@ -1,6 +1,7 @@
 package io.raftkit.client.backup;
 
 import io.raftkit.Administration;
+import io.raftkit.backup.BackupPiece;
 import io.raftkit.error.NotLeaderException;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.SnapshotStream;
@@ -19,27 +20,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes a backup at a node, and reads it on a dedicated thread, one piece at a time. A piece is a type byte, such as
- * {@link #STATE}, followed by its content.
+ * {@link BackupPiece#STATE}, followed by its content.
  */
 public final class BackupSender implements AutoCloseable {
-    /** The length of the longest piece. */
-    public static final int MAX_PIECE_BYTES = 1 << 20;
-
-    /**
-     * The type of a keep-alive piece, which is sent until the snapshot is ready. The content is empty or
-     * {@code SnapshotStream.Origin.encode}, which receivers before 0.4.0 skip.
-     */
-    static final byte WAITING = 0;
-
-    /** The type of the piece that holds the snapshot's metadata, from {@code Snapshot.encode}. */
-    static final byte DESCRIPTION = 1;
-
-    /** The type of a piece that holds the next chunk of the snapshot's data. */
-    static final byte STATE = 2;
-
-    /** The type of a final piece that says why the backup has failed, as text. */
-    static final byte FAILURE = 3;
-
     private static final Logger LOG = LoggerFactory.getLogger(BackupSender.class);
     private static final long WAIT_MILLIS = 250;
 
@@ -95,28 +78,28 @@ public final class BackupSender implements AutoCloseable {
             SnapshotStream backup = opening.get(WAIT_MILLIS, TimeUnit.MILLISECONDS);
             if (!isOriginSent && backup.origin().isPresent()) {
                 isOriginSent = true;
-                return piece(WAITING, backup.origin().orElseThrow().encode());
+                return piece(BackupPiece.WAITING, backup.origin().orElseThrow().encode());
             }
             opened = backup;
             left = opened.snapshot().sizeBytes();
             hasEnded = left == 0;
-            return piece(DESCRIPTION, opened.snapshot().encode());
+            return piece(BackupPiece.DESCRIPTION, opened.snapshot().encode());
         } catch (TimeoutException e) {
-            return piece(WAITING, Bytes.EMPTY);
+            return piece(BackupPiece.WAITING, Bytes.EMPTY);
         } catch (ExecutionException e) {
             if (!(e.getCause() instanceof NotLeaderException) || ++attempts == ATTEMPTS_WITHOUT_LEADER) {
                 throw e;
             }
             opening = null;
             Thread.sleep(WAIT_MILLIS);
-            return piece(WAITING, Bytes.EMPTY);
+            return piece(BackupPiece.WAITING, Bytes.EMPTY);
         }
     }
 
     private Bytes read(SnapshotStream source) throws IOException {
-        int length = (int) Math.min(left, MAX_PIECE_BYTES - 1);
+        int length = (int) Math.min(left, BackupPiece.MAX_BYTES - 1);
         byte[] piece = new byte[1 + length];
-        piece[0] = STATE;
+        piece[0] = BackupPiece.STATE;
         if (source.state().readNBytes(piece, 1, length) < length) {
             throw new IOException("the snapshot is shorter than its recorded size, so the backup is incomplete");
         }
@@ -129,7 +112,7 @@ public final class BackupSender implements AutoCloseable {
         hasEnded = true;
         String reason = cause.getMessage() == null ? cause.toString() : cause.getMessage();
         Throwable why = cause.getCause();
-        return piece(FAILURE, Bytes.utf8(why == null ? reason : reason + " (" + why + ")"));
+        return piece(BackupPiece.FAILURE, Bytes.utf8(why == null ? reason : reason + " (" + why + ")"));
     }
 
     private static Bytes piece(byte kind, Bytes content) {

@@ -1,7 +1,7 @@
 package io.raftkit.client.call;
 
+import io.raftkit.backup.BackupReceiver;
 import io.raftkit.client.admin.FailureCode;
-import io.raftkit.client.backup.BackupReceiver;
 import io.raftkit.client.jobs.SurveyedGroup;
 import io.raftkit.client.protocol.Frame;
 import io.raftkit.client.protocol.Frame.Kind;

@@ -59,6 +59,22 @@ class DeploymentTextTest {
         assertThat(DeploymentText.survey(DeploymentText.encode(survey))).isEqualTo(survey);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "problem ~ reportsDifference true, true",
+        "problem ~ cause replicas_differ, true",
+        "problem n3+differs+from+n1+in+the+results+or+events+of+entries+1+to+9, true",
+        "problem n3+is+restoring+a+snapshot, false"
+    })
+    void differenceIsReadFromItsFieldOrFromWhatEarlierHostsSend(String fields, boolean differs) {
+        String text = "(endpoint n1=h:1 replicas ((group a incarnation 0-0-0-0-2 cluster 0-0-0-0-1 " + fields
+                + ")) context (version 9))";
+
+        assertThat(DeploymentText.facts(Bytes.utf8(text)).replicas())
+                .map(ReplicaFacts::reportsDifference)
+                .containsExactly(differs);
+    }
+
     @Test
     void tenThousandReplicasWithLongProblemsFitIntoAFrame() {
         assertThat(10_000 * DeploymentText.encode(facts("\u20ac".repeat(5000))).length())

@@ -3,6 +3,7 @@ package io.raftkit.server.setup;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
+import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.snapshot.SnapshotArchive;
 import io.raftkit.spi.DurableFiles;
@@ -15,10 +16,13 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -29,6 +33,8 @@ public record BackupDirectory(Path path) {
     private static final String SUFFIX = ".raft";
     private static final String HEADER = "raftkit backup 1";
     private static final String END = "complete ";
+    private static final Pattern LAST_LINE =
+            Pattern.compile("(?:silent (?<hosts>[-.,\\w]+) )?" + END + "(?<count>\\d+)");
     private static final int WORDS_OF_GROUP = 5;
     private static final int MAX_REASONS = 5;
 
@@ -48,9 +54,17 @@ public record BackupDirectory(Path path) {
 
     /** Marks the backup as complete, with exactly these groups. Their files must already be durable. */
     public void finish(Collection<GroupId> groups) throws IOException {
+        finish(groups, List.of());
+    }
+
+    /** Like {@link #finish(Collection)}, and records hosts that were neither reached nor excused. */
+    public void finish(Collection<GroupId> groups, Collection<NodeId> silent) throws IOException {
         StringBuilder text = new StringBuilder(HEADER + "\n");
         for (GroupId group : groups) {
             text.append(line(group)).append('\n');
+        }
+        if (!silent.isEmpty()) {
+            text.append(silent.stream().map(NodeId::value).collect(Collectors.joining(",", "silent ", " ")));
         }
         DurableFiles.write(manifest(), Bytes.utf8(text + END + groups.size() + "\n"));
     }
@@ -93,11 +107,27 @@ public record BackupDirectory(Path path) {
         return file(group);
     }
 
+    /** The warning for a restore if the manifest records silent hosts. */
+    public Optional<String> warning() throws IOException {
+        return Files.exists(manifest()) ? gap(lines()).map(gap -> path + ": " + gap) : Optional.empty();
+    }
+
+    private static Optional<String> gap(List<String> lines) {
+        return lastLine(lines)
+                .map(last -> last.group("hosts"))
+                .map(hosts -> hosts + " did not answer during the backup, so groups that were only there are missing");
+    }
+
+    private static Optional<Matcher> lastLine(List<String> lines) {
+        return Optional.of(LAST_LINE.matcher(lines.isEmpty() ? "" : lines.get(lines.size() - 1)))
+                .filter(Matcher::matches);
+    }
+
     private List<String> lines() throws IOException {
         return Files.readAllLines(manifest(), StandardCharsets.ISO_8859_1);
     }
 
-    /** The names of the groups of a finished backup, given its directory or its manifest. Reads no other file. */
+    /** The names of the groups of a complete backup, given its directory or its manifest. Reads no other file. */
     public static Set<String> groupsIn(Path backup) throws IOException {
         Path file = Files.isDirectory(backup) ? new BackupDirectory(backup).manifest() : backup;
         Function<String, IOException> refusal = reason -> new IOException("the groups of " + backup + " are unknown: "
@@ -105,8 +135,12 @@ public record BackupDirectory(Path path) {
         if (!Files.isRegularFile(file) || file.toString().endsWith(SUFFIX)) {
             throw refusal.apply("there is no manifest");
         }
-        return listed(Files.readAllLines(file, StandardCharsets.ISO_8859_1), refusal)
-                .keySet();
+        List<String> lines = Files.readAllLines(file, StandardCharsets.ISO_8859_1);
+        Optional<String> gap = gap(lines);
+        if (gap.isPresent()) {
+            throw refusal.apply(gap.get());
+        }
+        return listed(lines, refusal).keySet();
     }
 
     /** The group lines of a manifest by group name. Fails if the manifest is unfinished or malformed. */
@@ -116,7 +150,11 @@ public record BackupDirectory(Path path) {
             throw refusal.apply("the backup was not finished, so groups may be missing");
         }
         int count = lines.size() - 2;
-        if (count < 0 || !lines.get(0).equals(HEADER) || !lines.get(count + 1).equals(END + count)) {
+        if (count < 0
+                || !lines.get(0).equals(HEADER)
+                || lastLine(lines)
+                        .filter(last -> last.group("count").equals(String.valueOf(count)))
+                        .isEmpty()) {
             throw refusal.apply("its manifest is damaged, or of a later version of RaftKit");
         }
         Map<String, String> listed = new TreeMap<>();

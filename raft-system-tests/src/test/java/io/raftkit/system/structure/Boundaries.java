@@ -68,10 +68,11 @@ public final class Boundaries {
                     "raft-storage-mapdb",
                     Set.of("damage.*", "libraries.Library", "store.IdleMark", "store.SharedDisk", "store.SharedStore")),
             Map.entry("raft-storage-rocksdb", Set.of("damage.*")),
-            Map.entry("raft-snapshot", Set.of("damage.*", "libraries.Library", "typed.state.MapKind")),
+            Map.entry("raft-snapshot", Set.of("backup.*", "damage.*", "libraries.Library", "typed.state.MapKind")),
             Map.entry(
                     "raft-client",
                     Set.of(
+                            "backup.*",
                             "deployment.*",
                             "phrases.Phrase",
                             "machines.Events",
@@ -104,8 +105,8 @@ public final class Boundaries {
             Map.entry(
                     "raft-cli",
                     Set.of(
+                            "backup.*",
                             "client.admin.*",
-                            "client.backup.*",
                             "client.jobs.*",
                             "client.verdict.*",
                             "damage.*",

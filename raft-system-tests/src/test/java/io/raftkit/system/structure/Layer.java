@@ -26,6 +26,7 @@ record Layer(String packages, List<Layer> mayUse) {
     static final Layer CONSENSUS = layer("consensus..", MODEL, ERROR);
     static final Layer SPI = layer("spi..", MODEL, ERROR, CONSENSUS);
     static final Layer STORE = layer("store..", MODEL, ERROR, SPI);
+    static final Layer BACKUP = layer("backup..", MODEL, ERROR, SPI);
     static final Layer SHAPES = layer("shapes..", MODEL, ERROR, SPI);
     static final Layer MACHINES = layer("machines..", MODEL, ERROR, SPI, SHAPES);
     static final Layer DAMAGE = layer("damage..", MODEL, ERROR, SPI, MACHINES);
@@ -41,10 +42,10 @@ record Layer(String packages, List<Layer> mayUse) {
     static final Layer TYPED = layer("typed..", MODEL, ERROR, SPI, SHAPES, API, LIBRARIES);
     static final Layer NETTY = layer("transport.netty..", MODEL, ERROR, CONSENSUS, SPI, CODEC, LIBRARIES);
     static final Layer CLIENT =
-            layer("client..", DEPLOYMENT, MODEL, ERROR, SPI, MACHINES, SESSION, RUNTIME, API, CODEC, NETTY);
+            layer("client..", BACKUP, DEPLOYMENT, MODEL, ERROR, SPI, MACHINES, SESSION, RUNTIME, API, CODEC, NETTY);
     static final Layer MAPDB = layer("storage.mapdb..", MODEL, ERROR, CONSENSUS, SPI, DAMAGE, STORE, TYPED, LIBRARIES);
     static final Layer ROCKSDB = layer("storage.rocksdb..", MODEL, ERROR, SPI, DAMAGE, TYPED);
-    static final Layer SNAPSHOT = layer("snapshot..", MODEL, ERROR, CONSENSUS, SPI, DAMAGE, LIBRARIES, TYPED);
+    static final Layer SNAPSHOT = layer("snapshot..", BACKUP, MODEL, ERROR, CONSENSUS, SPI, DAMAGE, LIBRARIES, TYPED);
     static final Layer METRICS = layer("metrics..", MODEL, ERROR, SPI, API);
     static final Layer SERVER = layer(
             "server..",
@@ -68,6 +69,7 @@ record Layer(String packages, List<Layer> mayUse) {
             layer("coordination.spring..", MODEL, ERROR, SPI, RUNTIME, API, TYPED, NETTY, CLIENT, SERVER, COORDINATION);
     static final Layer CLI = layer(
             "cli..",
+            BACKUP,
             DEPLOYMENT,
             MODEL,
             ERROR,
@@ -119,6 +121,7 @@ record Layer(String packages, List<Layer> mayUse) {
         return List.of(
                 LIBRARIES,
                 PHRASES,
+                BACKUP,
                 MODEL,
                 ERROR,
                 CONSENSUS,

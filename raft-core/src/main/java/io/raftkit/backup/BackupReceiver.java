@@ -1,4 +1,4 @@
-package io.raftkit.client.backup;
+package io.raftkit.backup;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.model.CorruptRecordException;
@@ -10,9 +10,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 
-/** Reads the pieces of a {@link BackupSender} as a stream. */
+/** Reads the pieces of a backup as a stream. */
 public final class BackupReceiver extends InputStream {
-    /** The source of the pieces: a connection to the sender. */
+    /** The source of the pieces: a connection to the sender, or a file. */
     public interface Pieces extends Closeable {
         /** Waits for the next piece. */
         Bytes next() throws IOException;
@@ -36,11 +36,11 @@ public final class BackupReceiver extends InputStream {
         try {
             Bytes origin = Bytes.EMPTY;
             Bytes first = pieces.next();
-            while (!first.isEmpty() && first.at(0) == BackupSender.WAITING) {
+            while (!first.isEmpty() && first.at(0) == BackupPiece.WAITING) {
                 origin = first.slice(1);
                 first = pieces.next();
             }
-            Snapshot snapshot = Snapshot.decode(content(first, BackupSender.DESCRIPTION));
+            Snapshot snapshot = Snapshot.decode(content(first, BackupPiece.DESCRIPTION));
             SnapshotStream backup = new SnapshotStream(
                     snapshot, SnapshotStore.verified(snapshot, new BackupReceiver(pieces, snapshot.sizeBytes())));
             return origin.isEmpty() ? backup : backup.from(SnapshotStream.Origin.decode(origin));
@@ -57,7 +57,7 @@ public final class BackupReceiver extends InputStream {
         if (piece.length() > 1 && piece.at(0) == expected) {
             return piece.slice(1);
         }
-        boolean isFailure = !piece.isEmpty() && piece.at(0) == BackupSender.FAILURE;
+        boolean isFailure = !piece.isEmpty() && piece.at(0) == BackupPiece.FAILURE;
         throw new IOException(isFailure ? piece.slice(1).toUtf8() : "the server's response is not a backup");
     }
 
@@ -81,7 +81,7 @@ public final class BackupReceiver extends InputStream {
 
     private boolean hasMore() throws IOException {
         if (!piece.hasRemaining() && left > 0) {
-            piece = content(pieces.next(), BackupSender.STATE).asByteBuffer();
+            piece = content(pieces.next(), BackupPiece.STATE).asByteBuffer();
             left -= piece.remaining();
         }
         return piece.hasRemaining();
