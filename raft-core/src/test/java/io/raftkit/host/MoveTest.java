@@ -11,6 +11,7 @@ import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.UnreachableException;
 import io.raftkit.fixtures.Text;
 import io.raftkit.fixtures.VirtualHosts;
+import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.DrainProgress;
 import io.raftkit.model.GroupId;
@@ -256,6 +257,39 @@ class MoveTest {
         hosts.result(hosts.host("n1").drain(endpoints("n3"), progress -> {}));
 
         assertMovedToN4();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void moveContinuesOnlyWhileTheLagShrinks(boolean gains) {
+        hosts.result(hosts.awaitLeader("a")
+                .administration()
+                .changeMembers(now -> now.with(now.member(N1).orElseThrow().withPriority(7))));
+        hosts.await("n1 to lead", () -> hosts.node("n1", "a").status().isLeader());
+        NodeId target = NodeId.of("n4");
+        CompletableFuture<Void> move = move("n1", "n4");
+        while (!configuration().concerns(target)) {
+            hosts.runTasks(1);
+        }
+        long added = hosts.node("n1", "a").status().lastIndex();
+        source.limit(target, added);
+        for (int i = 0; i < 80; i++) {
+            var unused = hosts.node("n1", "a").propose(Bytes.utf8("y"));
+        }
+
+        for (int second = 1; second <= 100 && !move.isDone(); second++) {
+            hosts.write("a", "z");
+            source.limit(target, added + (gains ? 2L : 1L) * second);
+            hosts.loop.pass(Duration.ofSeconds(1));
+        }
+
+        assertThat(move).isDone();
+        if (gains) {
+            move.join();
+        } else {
+            assertThatThrownBy(move::join).hasMessageContaining("n4 may not keep up");
+        }
+        assertThat(configuration().isVoter(target)).isEqualTo(gains);
     }
 
     private CompletableFuture<Void> move(String from, String to) {

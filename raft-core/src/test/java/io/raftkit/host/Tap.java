@@ -7,7 +7,9 @@ import io.raftkit.model.NodeId;
 import io.raftkit.spi.Envelope;
 import io.raftkit.spi.Transport;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
@@ -19,6 +21,7 @@ final class Tap implements Transport {
     private final Transport transport;
     private final Predicate<Message> isKept;
     private final List<Sent> kept = new ArrayList<>();
+    private final Map<NodeId, Long> limits = new HashMap<>();
     private BiPredicate<NodeId, Message> isLost = (to, message) -> false;
 
     Tap(Transport transport, Predicate<Message> isKept) {
@@ -32,6 +35,24 @@ final class Tap implements Transport {
 
     void loseTo(NodeId receiver, Predicate<Message> messages) {
         isLost = (to, message) -> to.equals(receiver) && messages.test(message);
+    }
+
+    /** A slow link: the receiver gets the log only up to this index. */
+    void limit(NodeId receiver, long index) {
+        limits.put(receiver, index);
+    }
+
+    private Envelope limited(NodeId to, Envelope envelope) {
+        Long limit = limits.get(to);
+        if (limit == null || !(envelope.message() instanceof Message.AppendEntries all)) {
+            return envelope;
+        }
+        var entries =
+                all.entries().stream().filter(each -> each.index() <= limit).toList();
+        return new Envelope(
+                envelope.group(),
+                envelope.cluster(),
+                new Message.AppendEntries(all.term(), all.round(), all.previous(), entries, all.commitIndex()));
     }
 
     /** The kept messages, including lost ones. */
@@ -54,7 +75,7 @@ final class Tap implements Transport {
             kept.add(new Sent(to, envelope));
         }
         if (!isLost.test(to, envelope.message())) {
-            transport.send(to, envelope);
+            transport.send(to, limited(to, envelope));
         }
     }
 

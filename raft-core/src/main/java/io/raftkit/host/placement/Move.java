@@ -126,7 +126,7 @@ final class Move {
         } else if (replica.status().configuration().members().isEmpty()) {
             fail(State.INVALID, "its replica is empty. " + health.reason());
         } else if (context.isOver(reportedAt, MAX_TIMEOUTS_OF_A_CHANGE)) {
-            fail(State.SLOW, state == null ? "no leader has answered" : "a change of its members is not committed");
+            fail(State.SLOW, state == null ? "no leader has answered" : unfinishedChange());
         } else if (isCreating() && context.isOver(heardAt, MAX_SILENT_TIMEOUTS)) {
             fail(State.SILENT, NO_ANSWER);
         } else if (isCreating() && context.now() - begunAt >= MAX_TIME_WITHOUT_APPLYING.toNanos()) {
@@ -135,6 +135,15 @@ final class Move {
             ask();
             context.loop().schedule(context.heartbeat(), this::tick);
         }
+    }
+
+    private String unfinishedChange() {
+        NodeStatus status = replica.status();
+        NodeId target = target().id();
+        boolean awaitsVote = status.configuration().concerns(target)
+                && !status.configuration().isVoter(target);
+        return "a change of its members is not committed"
+                + (awaitsVote && status.leader() != null ? "; " + target + " may not keep up with the writes" : "");
     }
 
     private void ask() {

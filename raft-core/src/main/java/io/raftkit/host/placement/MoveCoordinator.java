@@ -72,6 +72,9 @@ final class MoveCoordinator {
     /** The entry that the target must have applied before it is promoted; 0 until it is a member. */
     private long catchUpIndex;
 
+    /** The fewest committed entries that the target has lacked since it reached {@link #catchUpIndex}. */
+    private long leastLag = Long.MAX_VALUE;
+
     private long usedAt;
     private long awaitedAt;
     private long heardAt;
@@ -170,8 +173,10 @@ final class MoveCoordinator {
             isDriving = true;
             heardAt = context.now();
             progressedAt = heardAt;
+            leastLag = Long.MAX_VALUE;
         }
         NodeStatus status = replica.status();
+        trackLag(status);
         Configuration members = status.configuration();
         NodeHealth.Cause health = replica.node().monitor().health().cause();
         if (health == NodeHealth.Cause.REMOVED && order.isFrom(context.id())) {
@@ -187,6 +192,19 @@ final class MoveCoordinator {
             await(replica.node().requests().transferLeadership(null, false), index -> {});
         } else {
             advance(replica, status);
+        }
+    }
+
+    /**
+     * Extends the time limits of the move while the target gains on the leader. Only a new minimum counts, so a lag
+     * that merely fluctuates cannot keep the move alive.
+     */
+    private void trackLag(NodeStatus status) {
+        long lag = status.commitIndex() - applied;
+        if (hasCaughtUp() && lag > 0 && lag < leastLag) {
+            leastLag = lag;
+            progressedAt = context.now();
+            report(new Report(order.number(), State.INSIDE, 0, ""));
         }
     }
 
