@@ -7,6 +7,7 @@ import io.raftkit.client.HostJob;
 import io.raftkit.client.RaftClient;
 import io.raftkit.client.RemoteHosts;
 import io.raftkit.fixtures.Counter;
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
@@ -48,12 +49,16 @@ class HostJobsIT {
     }
 
     private void start(int number, String disk) {
+        start(number, disk, members);
+    }
+
+    private void start(int number, String disk, List<Endpoint> listed) {
         servers.put(
                 number,
                 RaftServer.builder()
                         .id("n" + number)
                         .zone(ZONES.get(number - 1))
-                        .members(members.stream().map(Endpoint::toString).toArray(String[]::new))
+                        .members(listed.stream().map(Endpoint::toString).toArray(String[]::new))
                         .directory(directory.resolve(disk + number))
                         .set("segmentBytes", "256KiB")
                         .groups(group -> group.stateMachine(new Counter()))
@@ -105,6 +110,33 @@ class HostJobsIT {
         run(hosts -> hosts.drainHost(NodeId.of("n4"), List.of(third)));
         assertThat(server(4).host().stored()).isEmpty();
         assertThat(server(3).host().stored()).contains(three);
+    }
+
+    @Test
+    void replacementSaysWhatItDidAndHowToForgetTheHost() {
+        IntStream.rangeClosed(1, 4).forEach(number -> start(number, "first"));
+        exits(0, "group create g --members n1,n2,n4" + atClientPorts);
+        assertThat(exits(0, "host replace n9" + atClientPorts))
+                .contains("nothing was replaced for n9")
+                .doesNotContain("are replaced", "RAFTKIT_WITHOUT");
+        server(4).close();
+
+        assertThat(exits(0, "host replace n4,n9" + atClientPorts))
+                .contains("replicas of n4 are replaced", "nothing was replaced for n9", "add n4 to RAFTKIT_WITHOUT");
+        assertThat(exits(0, "host replace n4" + atClientPorts)).contains("nothing was replaced for n4");
+
+        exits(1, "status --client " + clients.get(0));
+        awaitSuccess("status --without n4 --client " + clients.get(0));
+        for (int number = 1; number <= 3; number++) {
+            server(number).close();
+            start(number, "first", members.subList(0, 3));
+        }
+        awaitSuccess("status --client " + clients.get(0));
+        awaitSuccess("status" + overHttp);
+    }
+
+    private static void awaitSuccess(String command) {
+        Eventually.holds(command, () -> Tool.run((Object[]) command.split(" ")).exitCode() == 0);
     }
 
     private void run(Function<RemoteHosts, HostJob> job) {

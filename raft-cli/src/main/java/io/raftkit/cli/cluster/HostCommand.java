@@ -48,11 +48,11 @@ public final class HostCommand {
                     List<NodeId> dead,
             @Option(names = "--to", split = ",", paramLabel = "HOST", description = TARGETS) @Nullable List<NodeId> to)
             throws IOException {
-        return job.run(
-                on,
-                new ReplaceHosts(dead, to == null ? List.of() : to),
-                "the replicas of " + Deployment.names(dead) + " are replaced in the groups that were found. "
-                        + Deployment.notIncluded(dead) + ": restore any with 'raftkit group restore DIR --missing'");
+        HostReplacement goal = new HostReplacement(new ReplaceHosts(dead, to == null ? List.of() : to));
+        try (HostsAccess hosts = on.hosts()) {
+            job.run(on, hosts.forJobs(), goal, goal::summary);
+        }
+        return 0;
     }
 
     @Command(

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -44,11 +45,16 @@ public final class JobOptions {
 
     /** Prints the plan with {@code --plan}. Otherwise runs the job, and prints {@code done} if it succeeds. */
     public void run(ServerOptions on, Hosts hosts, Goal goal, String done) throws IOException {
+        run(on, hosts, goal, () -> done);
+    }
+
+    void run(ServerOptions on, Hosts hosts, Goal goal, Supplier<String> summary) throws IOException {
         if (isPlan) {
             printPlan(on, hosts, goal);
             return;
         }
         List<String> warnings = await(job(hosts, goal).run(on::progress));
+        String done = summary.get();
         if (on.isJson()) {
             on.out()
                     .println(ServerOptions.JSON

@@ -61,6 +61,14 @@ public record ReplaceHosts(List<NodeId> dead, List<NodeId> targets) implements G
         return plan;
     }
 
+    /** The dead hosts that still have a replica to replace. */
+    public List<NodeId> pending(Survey survey) {
+        List<Relocation> groups = Relocation.all(survey, new Plan());
+        return dead.stream()
+                .filter(host -> groups.stream().anyMatch(group -> !group.isSuperseded() && isGone(group, host)))
+                .toList();
+    }
+
     private boolean isGone(Relocation group, NodeId host) {
         return group.isMember(host) && (!targets.contains(host) || !group.holdsMember(host) || group.awaitsVote(host));
     }
