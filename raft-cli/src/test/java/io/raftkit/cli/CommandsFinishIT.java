@@ -53,7 +53,32 @@ class CommandsFinishIT extends ThreeHosts {
         assertThat(fails(run("group", "create", "a", "--members", "n1,n2")))
                 .contains("neverBootstrap is set on n1, n2");
         assertThat(fails(run("group", "create", "b", "--replicas", 3))).contains("neverBootstrap is set");
-        succeeds(run("group", "remove", "a", "--yes"));
+        way = "--server";
+        assertThat(fails(run("group", "create", "c", "--members", "n1" + members.get(0))))
+                .contains("neverBootstrap is set on n1:");
+        assertThat(servers.values()).allMatch(server -> server.host().stored().isEmpty());
+
+        server(3).close();
+        settings = Map.of();
+        start(3);
+        way = "--client";
+        await("create on n3", "group", "create", "b", "--replicas", 1, "--plan");
+    }
+
+    @Test
+    void creationAvoidsAHostThatIsNotReady() throws IOException {
+        way = "--client";
+        startWithHttpOnlyAtN1();
+        succeeds(run("group", "create", "a", "--replicas", 3));
+        server(1).close();
+        machines = () -> {
+            throw new IllegalStateException("a faulty release");
+        };
+        start(1);
+        machines = Counter::new;
+
+        await("not ready: n1", "group", "create", "b", "--replicas", 3, "--plan");
+        assertThat(succeeds(run("group", "create", "b", "--replicas", 2))).contains("create on n2, n3");
     }
 
     @Test

@@ -13,11 +13,24 @@ import java.util.List;
  * @param missing the groups whose leaders count the host as a member, although it has no replica
  * @param others all other hosts that the host knows
  * @param unconnected the members of its groups to which it cannot send
+ * @param isUnready whether its server fails the readiness probe for another reason than a recent start
+ * @param neverBootstraps whether its server's settings forbid it to begin a group
  */
 public record HostContext(
-        String version, List<Risk> risks, List<GroupId> missing, List<NodeId> others, List<NodeId> unconnected) {
+        String version,
+        List<Risk> risks,
+        List<GroupId> missing,
+        List<NodeId> others,
+        List<NodeId> unconnected,
+        boolean isUnready,
+        boolean neverBootstraps) {
     public static final HostContext NONE =
             new HostContext(RaftKitVersion.current(), List.of(), List.of(), List.of(), List.of());
     public static final HostContext OF_EARLIER_RELEASE =
             new HostContext("", List.of(), List.of(), List.of(), List.of());
+
+    public HostContext(
+            String version, List<Risk> risks, List<GroupId> missing, List<NodeId> others, List<NodeId> unconnected) {
+        this(version, risks, missing, others, unconnected, false, false);
+    }
 }

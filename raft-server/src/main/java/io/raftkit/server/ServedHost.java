@@ -132,7 +132,9 @@ final class ServedHost implements Served {
         HostView view = new HostView(host, plan.others(), System::nanoTime);
         HostHealth health = new HostHealth(view, config.electionTimeout());
         Path uploads = directory == null ? null : directory.uploads();
-        running = new Running(host, view, health, HostOperations.ofServer(host, plan.others(), uploads, view::changed));
+        var facts = new HostOperations.ServerFacts(health::hasLostMostGroups, application.neverBootstraps());
+        running = new Running(
+                host, view, health, HostOperations.ofServer(host, plan.others(), uploads, facts, view::changed));
         host.addRiskSource(() ->
                 warnings.stream().map(line -> new Risk(Risk.Kind.SETUP, line)).toList());
         Optional.ofNullable(directory).ifPresent(host::addRiskSource);

@@ -122,6 +122,12 @@ public final class GroupCommand {
             throw on.wrongUsage("give either --members or --replicas; --count and --plan need --replicas");
         }
         try (HostsAccess hosts = on.hosts()) {
+            Survey survey = hosts.survey();
+            if (new Deployment(survey).find(group).isEmpty()) {
+                List<String> ids =
+                        members.stream().map(each -> each.split("=", 2)[0]).toList();
+                HostPreconditions.requireBootstrap(survey, id -> ids.contains(id.value()));
+            }
             hosts.create(group, members);
             JobOptions.finish(on, hosts, CreateGroups.serving(group));
         }

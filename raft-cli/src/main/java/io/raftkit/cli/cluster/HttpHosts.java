@@ -177,7 +177,6 @@ final class HttpHosts implements HostsAccess {
 
     @Override
     public void create(GroupId group, List<String> members) throws IOException {
-        new Deployment(survey()).requireUnique(group);
         for (HttpAccess server : servers().values()) {
             if (row(server, group).isPresent()) {
                 // This host already has the group, so it can detect that the requested members differ.

@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,9 @@ public final class HostOperations {
 
     /** A move of a replica to the host {@code target}, which is in progress or has failed. */
     public record Move(NodeId target, CompletableFuture<Void> result) {}
+
+    /** The parts of a {@link HostContext} that only the host's server knows. */
+    public record ServerFacts(BooleanSupplier hasLostMostGroups, boolean neverBootstraps) {}
 
     private static final int POLL_MILLIS = 50;
 
@@ -70,7 +74,7 @@ public final class HostOperations {
     private final List<Function<String, OtherHosts>> clientPorts = new CopyOnWriteArrayList<>();
 
     private final List<Endpoint> listed;
-    private final boolean isOfServer;
+    private final @Nullable ServerFacts server;
     private final Runnable onChange;
     private volatile @Nullable CompletableFuture<Void> drain;
 
@@ -78,12 +82,16 @@ public final class HostOperations {
     private List<NodeId> drainTargets = List.of();
 
     private HostOperations(
-            RaftHost host, List<Endpoint> listed, @Nullable Path uploads, boolean isOfServer, Runnable onChange) {
+            RaftHost host,
+            List<Endpoint> listed,
+            @Nullable Path uploads,
+            @Nullable ServerFacts server,
+            Runnable onChange) {
         this.host = host;
         this.listed = listed;
         this.workers = new Workers(host.id());
         this.restores = new Restores(host, workers, uploads);
-        this.isOfServer = isOfServer;
+        this.server = server;
         this.onChange = onChange;
         host.addListener(forgetting);
     }
@@ -96,11 +104,11 @@ public final class HostOperations {
      * @param onChange called when a replica was removed or has moved
      */
     public static HostOperations ofServer(
-            RaftHost host, List<Endpoint> listed, @Nullable Path uploads, Runnable onChange) {
+            RaftHost host, List<Endpoint> listed, @Nullable Path uploads, ServerFacts server, Runnable onChange) {
         if (uploads != null) {
             Restores.clear(uploads);
         }
-        HostOperations operations = new HostOperations(host, listed, uploads, true, onChange);
+        HostOperations operations = new HostOperations(host, listed, uploads, server, onChange);
         synchronized (OPEN) {
             OPEN.put(host, operations);
         }
@@ -113,7 +121,7 @@ public final class HostOperations {
             HostOperations operations = OPEN.computeIfAbsent(
                     host,
                     key -> new HostOperations(
-                            host, List.of(), Path.of(System.getProperty("java.io.tmpdir")), false, () -> {}));
+                            host, List.of(), Path.of(System.getProperty("java.io.tmpdir")), null, () -> {}));
             operations.clientPorts.add(port);
             return operations;
         }
@@ -121,7 +129,7 @@ public final class HostOperations {
 
     public void portClosed(Function<String, OtherHosts> port) {
         synchronized (OPEN) {
-            if (clientPorts.remove(port) && clientPorts.isEmpty() && !isOfServer) {
+            if (clientPorts.remove(port) && clientPorts.isEmpty() && server == null) {
                 close();
             }
         }
@@ -162,7 +170,11 @@ public final class HostOperations {
                         host.risks(),
                         List.copyOf(host.missing()),
                         List.copyOf(others),
-                        unconnected()));
+                        unconnected(),
+                        host.failure().isPresent()
+                                || !host.incompatible().isEmpty()
+                                || (server != null && server.hasLostMostGroups().getAsBoolean()),
+                        server != null && server.neverBootstraps()));
     }
 
     private List<NodeId> unconnected() {

@@ -78,6 +78,19 @@ public record CreateGroups(List<GroupId> names, int replicas) implements Goal {
             throw new InvalidRequestException(replicas + " replicas need " + replicas + " hosts, but only " + usable
                     + " are known and not drained: add hosts, or ask for fewer replicas");
         }
+        List<NodeId> unfit = unfit(survey).stream().filter(usable::contains).toList();
+        if (usable.size() - unfit.size() < replicas && !existing.keySet().containsAll(names)) {
+            HostPreconditions.requireBootstrap(survey, unfit::contains);
+            throw new InvalidRequestException("nothing was created, because these hosts are not ready: "
+                    + Plan.names(unfit) + ". See 'raftkit status', or choose hosts with --members");
+        }
+    }
+
+    private static List<NodeId> unfit(Survey survey) {
+        return survey.hosts().values().stream()
+                .filter(host -> host.context().isUnready() || host.context().neverBootstraps())
+                .map(HostFacts::id)
+                .toList();
     }
 
     private static Map<GroupId, List<SurveyedGroup>> existing(Survey survey) {
@@ -87,7 +100,7 @@ public record CreateGroups(List<GroupId> names, int replicas) implements Goal {
     @Override
     public Plan plan(Survey survey, List<Task> failed) {
         Plan plan = new Plan();
-        Planner planner = new Planner(survey, Set.copyOf(names));
+        Planner planner = new Planner(survey, Set.copyOf(names)).except(unfit(survey));
         Map<GroupId, List<SurveyedGroup>> existing = existing(survey);
         for (GroupId name : names) {
             List<SurveyedGroup> clusters = existing.getOrDefault(name, List.of());
@@ -110,7 +123,9 @@ public record CreateGroups(List<GroupId> names, int replicas) implements Goal {
         if (members.size() < replicas) {
             plan.block(
                     name,
-                    "fewer than " + replicas + " hosts have room: add hosts, free their disks, or raise maxGroups");
+                    "fewer than " + replicas
+                            + " hosts have room, are ready and may bootstrap: add hosts, free their disks,"
+                            + " or raise maxGroups");
         } else {
             planner.checkZones(name, ids(members), plan);
             plan.add(creation(name, members, ids(members)));

@@ -5,6 +5,7 @@ import io.raftkit.error.InvalidRequestException;
 import io.raftkit.model.NodeId;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -57,6 +58,18 @@ public final class HostPreconditions {
                             + " run 'raftkit host replace " + host + "'");
         }
         return facts;
+    }
+
+    /** Requires that none of these hosts is known to have {@code neverBootstrap}, which would block a new group. */
+    public static void requireBootstrap(Survey survey, Predicate<NodeId> hosts) {
+        List<NodeId> refusing = survey.hosts().values().stream()
+                .filter(host -> hosts.test(host.id()) && host.context().neverBootstraps())
+                .map(HostFacts::id)
+                .toList();
+        if (!refusing.isEmpty()) {
+            throw new InvalidRequestException("nothing was created, because neverBootstrap is set on "
+                    + Plan.names(refusing) + ": restart each without that setting, or use other hosts");
+        }
     }
 
     static void requireTarget(Survey survey, NodeId host) {

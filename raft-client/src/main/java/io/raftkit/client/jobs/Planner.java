@@ -94,6 +94,11 @@ public final class Planner {
         return this;
     }
 
+    Planner except(Collection<NodeId> hosts) {
+        targets.removeAll(hosts);
+        return this;
+    }
+
     /** Lowers the priority of each host on which placing the same group has already failed. */
     public Planner avoid(List<Task> failed) {
         for (Task task : failed) {

@@ -91,6 +91,11 @@ public final class HostHealth {
                 && !view.census().mostAreReady();
     }
 
+    /** Whether most groups have failed or are missing here, which fails the readiness probe. */
+    public boolean hasLostMostGroups() {
+        return view.census().mostAreLost();
+    }
+
     /** Answers a probe. {@code live} does not look at the groups. */
     public HttpResponse answer(String path) {
         String probe = path.substring(Health.PATHS.length());

@@ -54,6 +54,7 @@ public record ApplicationSpec(
             Consumer<RaftHostBuilder> host,
             GroupId deployment,
             HostLimits limits,
+            boolean neverBootstraps,
             @Nullable Function<RaftHost, RequestHandler> routes)
             implements Runs {}
 
@@ -88,7 +89,7 @@ public record ApplicationSpec(
             version.ifPresent(group::applicationVersion);
         };
         return new ApplicationSpec(
-                given.has(Settings.GROUPS) ? groups(given, name, defaults) : standalone(given),
+                given.has(Settings.GROUPS) ? groups(given, name, defaults, neverBootstraps) : standalone(given),
                 given.config(),
                 given.find(Settings.LISTENER).orElse(List.of()),
                 given.orNull(Settings.ROUTES),
@@ -116,7 +117,8 @@ public record ApplicationSpec(
                 given.orNull(Settings.STATE_ON_DISK));
     }
 
-    private static Groups groups(GivenSettings given, GroupId deployment, Consumer<GroupBuilder> defaults) {
+    private static Groups groups(
+            GivenSettings given, GroupId deployment, Consumer<GroupBuilder> defaults, boolean neverBootstraps) {
         if (given.has(Settings.STATE_MACHINE) || given.has(Settings.STATE_ON_DISK)) {
             throw new BadInputException(
                     "a server has either groups(..) or one state machine: set that of each group in groups(..)");
@@ -137,6 +139,7 @@ public record ApplicationSpec(
                 given.find(Settings.HOST).map(byName::andThen).orElse(byName),
                 deployment,
                 Settings.OF_HOST.applied(given, HostLimits.builder()).build(),
+                neverBootstraps,
                 given.orNull(Settings.HOST_ROUTES));
     }
 }
