@@ -67,8 +67,9 @@ final class HostSteps extends LocalHost {
         }
         NodeStatus status = replica.node().monitor().status();
         NodeHealth health = replica.node().monitor().health();
-        boolean differs =
-                replica.node().monitor().risks().stream().anyMatch(risk -> risk.kind() == Risk.Kind.REPLICAS_DIFFER);
+        List<Risk.Kind> risks =
+                replica.node().monitor().risks().stream().map(Risk::kind).toList();
+        boolean differs = risks.contains(Risk.Kind.REPLICAS_DIFFER);
         return new ReplicaFacts(
                         group,
                         replica.node().incarnation(),
@@ -81,7 +82,10 @@ final class HostSteps extends LocalHost {
                 .withFirstMembers(firstMembers(group))
                 .asSpare(replica.node().monitor().isSpareIn(status.configuration()))
                 .asMoving(placement.isMoving(group))
-                .withLastTerm(replica.node().monitor().lastTerm());
+                .withLog(
+                        replica.node().monitor().lastTerm(),
+                        replica.node().monitor().lastCommand(),
+                        risks.contains(Risk.Kind.FILES_DELETED));
     }
 
     @Override

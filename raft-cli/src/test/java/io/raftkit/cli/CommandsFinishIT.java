@@ -8,11 +8,14 @@ import io.raftkit.fixtures.Eventually;
 import io.raftkit.model.GroupId;
 import io.raftkit.server.Backups;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Commands report success only when their groups serve, and end when waiting cannot help. */
 @Tag("full")
@@ -79,6 +82,21 @@ class CommandsFinishIT extends ThreeHosts {
 
         await("not ready: n1", "group", "create", "b", "--replicas", 3, "--plan");
         assertThat(succeeds(run("group", "create", "b", "--replicas", 2))).contains("create on n2, n3");
+    }
+
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "open files cannot be moved")
+    void onlyTheHostOnDeletedFilesCanStop() throws IOException {
+        way = "--client";
+        startWithHttpOnlyAtN1();
+        succeeds(run("group", "create", "a", "--replicas", 3));
+        await("n2 can stop", "status", "--can-stop", "n2");
+
+        Files.move(data(3).resolve("log"), directory.resolve("gone"));
+
+        await("in trouble: n3", "status", "--can-stop", "n2");
+        await("in trouble: n3", "status", "--can-stop", "n2", "--group", "a");
+        await("n3 can stop", "status", "--can-stop", "n3");
     }
 
     @Test

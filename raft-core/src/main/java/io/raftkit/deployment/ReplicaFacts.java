@@ -4,6 +4,7 @@ import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
+import io.raftkit.model.LogId;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
@@ -27,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * @param cause the name of its {@link NodeHealth.Cause} in lower case; empty if the host does not report it
  * @param isOutvoted whether the replica's state has diverged from that of a majority
  * @param reportsDifference whether the replica knows that any replicas of its group differ
+ * @param lastCommand the last entry that may be a command; null if the host does not report it
+ * @param hasDeletedFiles whether a restart would lose the replica's log
  */
 public record ReplicaFacts(
         GroupId group,
@@ -40,7 +43,9 @@ public record ReplicaFacts(
         boolean isMoving,
         String cause,
         boolean isOutvoted,
-        boolean reportsDifference) {
+        boolean reportsDifference,
+        @Nullable LogId lastCommand,
+        boolean hasDeletedFiles) {
     /** Problem texts are truncated to this length, so that a report of 10,000 failed replicas fits into one frame. */
     private static final int MAX_PROBLEM_CHARACTERS = 400;
 
@@ -53,7 +58,7 @@ public record ReplicaFacts(
 
     public ReplicaFacts(
             GroupId group, Incarnation incarnation, @Nullable NodeStatus status, String problem, ClusterId cluster) {
-        this(group, incarnation, status, problem, cluster, List.of(), 0, false, false, "", false, false);
+        this(group, incarnation, status, problem, cluster, List.of(), 0, false, false, "", false, false, null, false);
     }
 
     public ReplicaFacts(GroupId group, Incarnation incarnation, @Nullable NodeStatus status, String problem) {
@@ -90,7 +95,9 @@ public record ReplicaFacts(
                 isMoving,
                 cause,
                 outvoted,
-                reported);
+                reported,
+                lastCommand,
+                hasDeletedFiles);
     }
 
     public ReplicaFacts withCause(NodeHealth.Cause value) {
@@ -107,10 +114,12 @@ public record ReplicaFacts(
                 isMoving,
                 label,
                 isOutvoted,
-                reportsDifference);
+                reportsDifference,
+                lastCommand,
+                hasDeletedFiles);
     }
 
-    public ReplicaFacts withLastTerm(long term) {
+    public ReplicaFacts withLog(long term, LogId command, boolean isDeleted) {
         return new ReplicaFacts(
                 group,
                 incarnation,
@@ -123,7 +132,9 @@ public record ReplicaFacts(
                 isMoving,
                 cause,
                 isOutvoted,
-                reportsDifference);
+                reportsDifference,
+                command,
+                isDeleted);
     }
 
     public ReplicaFacts asSpare(boolean value) {
@@ -139,7 +150,9 @@ public record ReplicaFacts(
                 isMoving,
                 cause,
                 isOutvoted,
-                reportsDifference);
+                reportsDifference,
+                lastCommand,
+                hasDeletedFiles);
     }
 
     public ReplicaFacts asMoving(boolean value) {
@@ -155,7 +168,9 @@ public record ReplicaFacts(
                 value,
                 cause,
                 isOutvoted,
-                reportsDifference);
+                reportsDifference,
+                lastCommand,
+                hasDeletedFiles);
     }
 
     /** Returns these facts with the initial members, or unchanged if the replica is stopped or has a configuration. */
@@ -174,7 +189,9 @@ public record ReplicaFacts(
                         isMoving,
                         cause,
                         isOutvoted,
-                        reportsDifference);
+                        reportsDifference,
+                        lastCommand,
+                        hasDeletedFiles);
     }
 
     /** The sorted ids of the members in the replica's configuration; none if the replica does not run. */

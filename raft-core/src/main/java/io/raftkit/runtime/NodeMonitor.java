@@ -4,6 +4,7 @@ import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.Levels;
+import io.raftkit.model.LogId;
 import io.raftkit.model.NodeGauges;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
@@ -55,6 +56,11 @@ public final class NodeMonitor {
     /** The term of the last entry in the log. */
     public long lastTerm() {
         return started().raftLoop().lastTerm();
+    }
+
+    /** The last entry in the log that may be a command. */
+    public LogId lastCommand() {
+        return started().nodeLog().lastCommand();
     }
 
     /** See {@code RaftNode.awaitsConfirmation}. */

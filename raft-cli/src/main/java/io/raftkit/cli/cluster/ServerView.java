@@ -37,7 +37,7 @@ public record ServerView(
         @Nullable Details details) {
     /**
      * What a server reports about itself. Servers of earlier releases leave out the nullable parts, and {@code members}
-     * is available only over HTTP.
+     * and {@code isSpare} are available only over HTTP.
      */
     record Details(
             @Nullable String leader,
@@ -46,7 +46,8 @@ public record ServerView(
             @Nullable List<String> members,
             @Nullable InForce inForce,
             @Nullable Release release,
-            List<Risk> risks) {}
+            List<Risk> risks,
+            boolean isSpare) {}
 
     record Log(
             @Nullable Long term,
@@ -85,7 +86,8 @@ public record ServerView(
                         levels.features(),
                         levels.application()),
                 versions == null ? null : release(versions),
-                risks);
+                risks,
+                false);
         return new ServerView(
                 status.role().name().toLowerCase(Locale.ROOT).replace('_', '-'),
                 report.health().reason(),
@@ -123,7 +125,8 @@ public record ServerView(
                 texts(view.path("members")),
                 view.has("clusterId") ? inForce : null,
                 view.has("version") ? release : null,
-                RiskSummary.parse(view));
+                RiskSummary.parse(view),
+                view.path("spare").asBoolean());
         return new ServerView(
                 view.path("role").textValue(),
                 view.path("reason").asText(),
@@ -196,6 +199,9 @@ public record ServerView(
         view.put("reason", reason);
         putIfKnown(view, "cause", details == null ? null : details.cause());
         putIfKnown(view, "members", details == null ? null : details.members());
+        if (details != null && details.isSpare()) {
+            view.put("spare", true);
+        }
         putIfKnown(view, "connected", isRunning() ? connected : null);
         InForce inForce = details == null ? null : details.inForce();
         if (inForce != null) {

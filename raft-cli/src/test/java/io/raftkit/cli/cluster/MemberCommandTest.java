@@ -113,7 +113,7 @@ class MemberCommandTest {
 
     private static Map<String, ServerView> learner(String id, String problem) {
         var log = new ServerView.Log(1L, 1L, 1L, 1L);
-        var details = new ServerView.Details("n1", log, null, null, null, null, List.of());
+        var details = new ServerView.Details("n1", log, null, null, null, null, List.of(), false);
         return Map.of(id, new ServerView("learner", problem, List.of(), null, details));
     }
 

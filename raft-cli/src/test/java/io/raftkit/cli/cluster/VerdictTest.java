@@ -45,7 +45,7 @@ class VerdictTest {
 
     /** A member that follows a. */
     private static Report following(boolean isOutvoted, Predicate<NodeId> reaches) {
-        return new Report(Report.State.WORKING, isOutvoted, A, 1, 7, 7, reaches);
+        return new Report(Report.State.WORKING, isOutvoted, A, 1, 7, 7, reaches, false, false);
     }
 
     private static Map<NodeId, Report> reports(String... ids) {
@@ -139,6 +139,39 @@ class VerdictTest {
                 .isEmpty();
         assertThat(objection(working(voters("a").with(learner.with(Suffrage.OBSERVER)), "a", "d"), "d", 7))
                 .isEmpty();
+    }
+
+    /** The members follow a, and the last one also reports these fields. */
+    private static Verdict overHttp(Configuration configuration, Map<String, ?> ofLast) {
+        List<String> ids =
+                configuration.members().stream().map(each -> each.id().value()).toList();
+        Map<String, ServerView> views = new TreeMap<>();
+        for (String id : ids) {
+            Map<String, Object> view = new TreeMap<>(Map.of("leader", "a", "connected", ids, "version", "0.6.0"));
+            if (id.equals(ids.get(ids.size() - 1))) {
+                view.putAll(ofLast);
+            }
+            views.put(id, ServerView.parse(Cluster.JSON.valueToTree(view)));
+        }
+        return ServerView.views(views).verdict(configuration);
+    }
+
+    @Test
+    void spareOfASingleVoterCanStop() {
+        Configuration members = voters("a").with(Member.joining(Endpoint.parse("d=d:1"), Suffrage.LEARNER));
+
+        assertThat(objection(overHttp(members, Map.of("spare", true)), "d", 0)).isEmpty();
+        assertThat(objection(overHttp(members, Map.of()), "d", 0)).contains("learner");
+    }
+
+    @Test
+    void voterOnDeletedFilesCanStopButDoesNotCountForAnother() {
+        Verdict deleted = overHttp(voters("a", "b", "c"), Map.of("risks", List.of(Map.of("kind", "files_deleted"))));
+        Verdict damaged = overHttp(voters("a", "b", "c"), Map.of("risks", List.of(Map.of("kind", "damage"))));
+
+        assertThat(objection(deleted, "b", 0)).contains("in trouble: c");
+        assertThat(objection(deleted, "c", 0)).isEmpty();
+        assertThat(objection(damaged, "b", 0)).isEmpty();
     }
 
     @Test

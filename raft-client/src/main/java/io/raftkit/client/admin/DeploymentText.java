@@ -12,6 +12,7 @@ import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
+import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Risk;
@@ -68,6 +69,8 @@ public final class DeploymentText {
             List.class,
             Optional.of(List.of()),
             NodeId.class,
+            Optional.empty(),
+            LogId.class,
             Optional.empty(),
             NodeStatus.class,
             Optional.empty());

@@ -6,6 +6,7 @@ import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
+import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import java.util.Collection;
@@ -104,7 +105,7 @@ record SameNameClusters(GroupId name, List<SurveyedGroup> all, UnderReplicatedGr
     }
 
     /**
-     * Plans to quarantine a host's replica of the superseded cluster {@code old}. Warns if that replica has entries
+     * Plans to quarantine a host's replica of the superseded cluster {@code old}. Warns if that replica has commands
      * that its successor in {@code all} lacks.
      */
     static void setAside(SurveyedGroup old, NodeId host, List<SurveyedGroup> all, Plan plan) {
@@ -112,7 +113,7 @@ record SameNameClusters(GroupId name, List<SurveyedGroup> all, UnderReplicatedGr
         String action = "set aside on " + host + " the replica of a superseded cluster, with any writes that the new"
                 + " one lacks (in its directory, as set-aside/" + old.name() + "-" + replica.incarnation() + ")";
         plan.add(Task.of(old.name(), action, host, new Step.SetAside(old.name(), old.cluster())));
-        if (all.stream().anyMatch(successor -> successor.supersedes(old) && hasNewerEntries(replica, successor))) {
+        if (all.stream().anyMatch(successor -> successor.supersedes(old) && hasNewerCommands(replica, successor))) {
             plan.warn(
                     old.name(),
                     "the superseded replica on " + host
@@ -122,19 +123,21 @@ record SameNameClusters(GroupId name, List<SurveyedGroup> all, UnderReplicatedGr
     }
 
     /**
-     * Whether the old replica certainly has entries that the successor lacks. No host records where the logs forked, so
+     * Whether the old replica has commands that the successor lacks. No host records where the logs forked, so
      * this compares with two upper bounds: the successor's configuration index and its leader's term.
      */
-    private static boolean hasNewerEntries(ReplicaFacts old, SurveyedGroup successor) {
+    private static boolean hasNewerCommands(ReplicaFacts old, SurveyedGroup successor) {
         NodeStatus own = old.status();
         NodeStatus leader = successor
                 .leader()
                 .map(id -> successor.replicas().get(id))
                 .map(ReplicaFacts::status)
                 .orElse(null);
-        return own != null
-                && leader != null
-                && (own.lastIndex() > leader.configurationIndex() || old.lastTerm() >= leader.term());
+        if (own == null || leader == null) {
+            return false;
+        }
+        LogId last = Objects.requireNonNullElse(old.lastCommand(), new LogId(old.lastTerm(), own.lastIndex()));
+        return last.index() > leader.configurationIndex() || last.term() >= leader.term();
     }
 
     void checkPlacement(List<NodeId> voters, int wanted, Planner planner, Plan plan) {

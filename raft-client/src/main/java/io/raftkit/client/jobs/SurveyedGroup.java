@@ -140,7 +140,9 @@ public record SurveyedGroup(GroupId name, ClusterId cluster, SortedMap<NodeId, R
                         status.term(),
                         status.commitIndex(),
                         status.lastApplied(),
-                        other -> !host.context().unconnected().contains(other));
+                        other -> !host.context().unconnected().contains(other),
+                        replica.isSpare(),
+                        replica.hasDeletedFiles());
     }
 
     /**

@@ -4,6 +4,7 @@ import io.raftkit.client.verdict.Report.State;
 import io.raftkit.deployment.ReplicaFacts;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.Risk;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -94,7 +95,16 @@ public record NodeViews(Map<String, Map<?, ?>> views) {
                 number(view, "term"),
                 number(view, "committed"),
                 number(view, "applied"),
-                other -> connected.contains(other.value()));
+                other -> connected.contains(other.value()),
+                text(view, "spare").equals("true"),
+                hasRisk(view, Risk.Kind.FILES_DELETED));
+    }
+
+    private static boolean hasRisk(Map<?, ?> view, Risk.Kind kind) {
+        return view.get("risks") instanceof List<?> risks
+                && risks.stream()
+                        .anyMatch(each -> each instanceof Map<?, ?> risk
+                                && text(risk, "kind").equals(kind.label()));
     }
 
     /** The active application version. */

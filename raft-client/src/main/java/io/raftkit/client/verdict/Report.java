@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param leader the leader that it knows, which may be itself
  * @param term 0 from a host before 0.4.0, which reports no term and no index
  * @param reaches tests whether the replica has a connection to a given member
+ * @param isSpare whether it is known to be a learner that gets a vote only in the place of another voter
+ * @param hasDeletedFiles whether a restart would lose its log
  */
 public record Report(
         State state,
@@ -19,8 +21,10 @@ public record Report(
         long term,
         long committed,
         long applied,
-        Predicate<NodeId> reaches) {
-    public static final Report STOPPED = new Report(State.STOPPED, false, null, 0, 0, 0, any -> false);
+        Predicate<NodeId> reaches,
+        boolean isSpare,
+        boolean hasDeletedFiles) {
+    public static final Report STOPPED = new Report(State.STOPPED, false, null, 0, 0, 0, any -> false, false, false);
 
     /** Whether a replica counts towards a majority. */
     public enum State {

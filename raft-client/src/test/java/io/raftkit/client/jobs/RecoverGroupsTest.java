@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The recovery of all groups, on real hosts in virtual time. */
@@ -201,6 +202,37 @@ class RecoverGroupsTest {
                 hosts.result(new Job(reached, new CleanHost(NodeId.of("n1")), ids("n2")).run(line -> {}));
 
         assertThat(warnings).hasSize(Math.min(1, writes)).allMatch(line -> line.contains("n1 has newer entries"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void electionsOfAReturnedMajorityAreNoLostWrites(boolean writes, boolean restarts) {
+        start("n1", "n2", "n3", "n4", "n5");
+        create("a", "n1", "n2", "n3");
+        assertThat(hosts.read("n3", "a")).isEqualTo("x");
+        stop("n2", "n1");
+        recover("n1", "n2");
+        stop("n3", "n4", "n5");
+        start("n1", "n2");
+        for (int i = 0; i < 12; i++) {
+            hosts.result(hosts.awaitLeader("a").administration().transferLeadership(NodeId.of("n" + (1 + i % 2))));
+            hosts.loop.pass(Duration.ofSeconds(1));
+            if (writes && i == 10) {
+                hosts.write("a", "y");
+            }
+        }
+        stop("n2");
+        if (restarts) {
+            stop("n1");
+            start("n1");
+        }
+        start("n3", "n4", "n5");
+        assertThat(hosts.read("n3", "a")).isEqualTo("x");
+
+        List<String> warnings =
+                hosts.result(new Job(reached, new CleanHost(NodeId.of("n1")), ids("n2")).run(line -> {}));
+
+        assertThat(warnings).hasSize(writes ? 1 : 0);
     }
 
     @Test

@@ -23,6 +23,8 @@ public final class NodeLog {
     /** The index before the first entry. */
     private volatile long baseIndex;
 
+    private volatile LogId lastCommand;
+
     private CompletionStage<Void> lastWrite = CompletableFuture.completedFuture(null);
 
     private record Reset(LogId lastIncluded, CompletableFuture<Void> durable) {}
@@ -35,12 +37,14 @@ public final class NodeLog {
         this.tail =
                 new LogTail(settings.config().logTailBytes(), settings.limits().forLogTail());
         this.baseIndex = recovered.base().index();
+        this.lastCommand = LastCommand.in(recovered);
     }
 
     /** Returns a stage that completes when the write is durable. */
     public CompletionStage<Void> write(Effect.Persist effect) {
         tail.truncateAfter(effect.truncateAfter());
         tail.append(effect.entries());
+        lastCommand = LastCommand.after(lastCommand, effect.truncateAfter(), effect.entries());
         CompletionStage<Void> written =
                 store.write(new LogWrite(effect.hardState(), effect.truncateAfter(), effect.entries()));
         lastWrite = written;
@@ -59,6 +63,7 @@ public final class NodeLog {
     /** Removes all entries; the next one follows {@code lastIncluded}, the end of a snapshot. */
     public CompletionStage<Void> reset(LogId lastIncluded) {
         baseIndex = lastIncluded.index();
+        lastCommand = lastIncluded;
         tail.clear();
         CompletionStage<Void> durable = store.reset(lastIncluded);
         lastReset = new Reset(lastIncluded, durable.toCompletableFuture());
@@ -99,6 +104,11 @@ public final class NodeLog {
     /** Entries in {@code (after, upTo]}, from the heap or the store. May block. */
     public List<LogEntry> read(long after, long upTo, long maxBytes) {
         return readFromHeap(after, upTo, maxBytes).orElseGet(() -> store.read(after, upTo, maxBytes));
+    }
+
+    /** The last entry that may be a command. From any thread. */
+    public LogId lastCommand() {
+        return lastCommand;
     }
 
     /** The index of the first entry, or if the log is empty, of the next one. */

@@ -41,6 +41,9 @@ public final class NodeView {
         view.put(
                 "members",
                 status.configuration().members().stream().map(NodeView::member).toList());
+        if (node.isSpare()) {
+            view.put("spare", true);
+        }
         view.put("connected", connected(gauges));
         Map<String, Long> matches = new TreeMap<>();
         gauges.followers().forEach(each -> matches.put(each.id().value(), each.matchIndex()));

@@ -11,8 +11,9 @@ import java.util.stream.Stream;
  * The features that have had an effect in some runs, and the causes and risks that nodes have reported. Thread-safe.
  */
 public final class Coverage {
-    /** These need a server of another release, or a real transport. */
-    private static final Set<Enum<?>> NOT_SIMULATED = Set.of(NodeHealth.Cause.OTHER, Risk.Kind.CREDENTIALS);
+    /** These need a server of another release, a real transport, or real files. */
+    private static final Set<Enum<?>> NOT_SIMULATED =
+            Set.of(NodeHealth.Cause.OTHER, Risk.Kind.CREDENTIALS, Risk.Kind.FILES_DELETED);
 
     /** The simulated log of a standalone node fails on a full disk. */
     private static final Set<Enum<?>> HOSTS_ONLY = Set.of(NodeHealth.Cause.LOG_DISK_FULL);

@@ -157,7 +157,9 @@ final class Verdicts {
                     .member(replica.id())
                     .filter(member -> member.suffrage() == Suffrage.LEARNER)
                     .isPresent();
-            boolean mayRaiseMajority = isLearner && committed.voters().size() % 2 == 1;
+            boolean mayRaiseMajority = isLearner
+                    && !replica.node().orElseThrow().isSpare()
+                    && committed.voters().size() % 2 == 1;
             boolean canStop = (tolerated > 0 || !(committed.isVoter(replica.id()) || mayRaiseMajority))
                     && (!hasOutvoted || isOutvoted.test(replica));
             Optional<String> objection = Verdict.objectionToStop(replica.id(), Map.of("the group", verdict), name -> 0);
