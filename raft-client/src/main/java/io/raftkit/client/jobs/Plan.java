@@ -16,6 +16,7 @@ public final class Plan {
     private final List<String> waits = new ArrayList<>();
     private final Map<String, Set<GroupId>> obstacles = new LinkedHashMap<>();
     private final Map<String, List<GroupId>> warnings = new LinkedHashMap<>();
+    private long lag;
 
     /** Adds a task. Tasks for the same group or host run in the order added; other tasks run concurrently. */
     public void add(Task task) {
@@ -25,6 +26,16 @@ public final class Plan {
     /** Makes the job wait for a condition that should resolve by itself, such as an election. */
     public void await(GroupId group, String condition) {
         waits.add(Task.subject(group) + ": " + condition);
+    }
+
+    /** Like {@link #await}, for replicas that lack so many entries. The job keeps waiting while that number shrinks. */
+    void awaitCatchUp(GroupId group, String condition, long entries) {
+        await(group, condition);
+        lag += entries;
+    }
+
+    long lag() {
+        return lag;
     }
 
     /** Records a problem that the operator must fix. The job does all other work, and then fails. */

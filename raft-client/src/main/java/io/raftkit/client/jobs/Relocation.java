@@ -154,7 +154,13 @@ final class Relocation {
     /** Waits for moves that an interrupted run has started, because this run must delete their source replicas. */
     void awaitMoves() {
         if (group.replicas().values().stream().anyMatch(ReplicaFacts::isMoving)) {
-            plan.await(name(), "an earlier move has not ended");
+            long committed = group.verdict(survey).committed();
+            long lag = group.replicas().values().stream()
+                    .filter(ReplicaFacts::isMoving)
+                    .flatMap(replica -> Stream.ofNullable(replica.status()))
+                    .mapToLong(status -> Math.max(0, committed - status.lastApplied()))
+                    .sum();
+            plan.awaitCatchUp(name(), "an earlier move has not ended", lag);
         }
     }
 

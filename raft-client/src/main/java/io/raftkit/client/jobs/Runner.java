@@ -61,7 +61,9 @@ final class Runner {
     private int total;
     private int failuresInRound;
     private int idlePolls;
+    private int pollOfLeastLag;
     private int fewestWaits = Integer.MAX_VALUE;
+    private long leastLag = Long.MAX_VALUE;
 
     Runner(Job job, Consumer<String> progress) {
         this.job = job;
@@ -217,9 +219,16 @@ final class Runner {
         List<String> waits = plan.waits();
         if (waits.size() < fewestWaits) {
             fewestWaits = waits.size();
+            leastLag = Long.MAX_VALUE;
             idlePolls = 0;
+            pollOfLeastLag = 0;
         }
-        if (!waits.isEmpty() && ++idlePolls <= job.goal().maxWait().dividedBy(POLL)) {
+        if (plan.lag() > 0 && plan.lag() < leastLag) {
+            leastLag = plan.lag();
+            pollOfLeastLag = idlePolls;
+        }
+        if (!waits.isEmpty()
+                && ++idlePolls - pollOfLeastLag <= job.goal().maxWait().dividedBy(POLL)) {
             if (idlePolls % POLLS_PER_LINE == 1) {
                 progress.accept("waiting for " + first(1, waits));
             }

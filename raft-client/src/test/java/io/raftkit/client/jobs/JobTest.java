@@ -14,6 +14,7 @@ import io.raftkit.model.Configuration;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.NodeStatus;
 import io.raftkit.model.ServerRole;
 import io.raftkit.model.Suffrage;
 import java.util.List;
@@ -330,6 +331,22 @@ class JobTest {
         zoned.reach(new FillHost(zoned.add("c")));
 
         assertThat(zoned.reach(creation)).isEmpty();
+    }
+
+    @Test
+    void jobWaitsForAnEarlierMoveWhileItsTargetGains() {
+        CompletableFuture<List<String>> job = null;
+        for (long applied = 1; applied <= 10; applied++) {
+            NodeStatus status = new NodeStatus(
+                    N5, ServerRole.LEARNER, 1, N1, applied, applied, 1, applied, 0, hosts.configuration(FIRST), 1);
+            hosts.disk(N5).put(FIRST, new ReplicaFacts(FIRST, Incarnation.UNKNOWN, status, "").asMoving(true));
+            job = job == null ? hosts.start(new FillHost(N5), 0) : job;
+            hosts.proceed(100); // 50 s of polls
+            assertThat(job).isNotDone();
+        }
+
+        hosts.proceed(100);
+        assertThat(job).isCompletedExceptionally();
     }
 
     @Test
