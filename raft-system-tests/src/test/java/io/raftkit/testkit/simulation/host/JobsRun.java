@@ -52,6 +52,7 @@ final class JobsRun {
     private static final int CHANGES = 3;
     private static final int WAITS = 100;
     private static final int TINY_BATCH_BYTES = 150;
+    private static final int TIMEOUTS_TO_HALVE_LAG = 30;
     private static final Set<HostPlan.Fault> OUTAGES = EnumSet.range(HostPlan.Fault.CRASH, HostPlan.Fault.FAIL);
 
     private final SplittableRandom random;
@@ -108,11 +109,31 @@ final class JobsRun {
     }
 
     /**
-     * Whether a new replica can catch up during bursts. The leader reads old entries from its store one batch at a
-     * time. With tiny batches, bursts outrun these reads, and the leader is right not to promote the replica.
+     * With tiny batches, bursts can use a link's whole capacity, so that a new replica gains little or nothing, and the
+     * leader is right not to promote it. As GROUPS.md advises, the operator then reduces the load, until the next job.
      */
-    private boolean canCatchUpDuringBursts() {
-        return deployment.settings().config().maxBatchBytes() > TINY_BATCH_BYTES;
+    private void reduceLoadIfSaturated(long lagBefore) {
+        long lag = deployment.isCalm()
+                ? deployment.groups().stream()
+                        .mapToLong(JobsRun::lagOfNonVoters)
+                        .sum()
+                : 0;
+        if (lagBefore > 0 && lag > lagBefore / 2) {
+            deployment.note("bursts pause: the lag of new replicas went from " + lagBefore + " to " + lag);
+            clients.allowBursts(false);
+        }
+        deployment.later(TIMEOUTS_TO_HALVE_LAG * deployment.timeout(), () -> reduceLoadIfSaturated(lag));
+    }
+
+    private static long lagOfNonVoters(SimulatedGroup group) {
+        long committed = group.oracles().committedLog().lastIndex();
+        return group.nodes().stream()
+                .map(ReplicaNode::status)
+                .filter(status -> group.configuration()
+                        .filter(members -> members.concerns(status.id()) && !members.isVoter(status.id()))
+                        .isPresent())
+                .mapToLong(status -> committed - status.lastApplied())
+                .sum();
     }
 
     List<Event> run() {
@@ -125,6 +146,9 @@ final class JobsRun {
             deployment.hosts().forEach(SimulatedHost::start);
             keepNodesRunning();
             clients.start();
+            if (deployment.settings().config().maxBatchBytes() <= TINY_BATCH_BYTES) {
+                reduceLoadIfSaturated(0);
+            }
         });
         complete(
                 new CreateGroups(names, REPLICAS),
@@ -225,7 +249,6 @@ final class JobsRun {
         }
         deployment.perform(() -> {
             faults.stop();
-            clients.allowBursts(canCatchUpDuringBursts());
             deployment.calm(true);
             deployment.heal();
             deployment.hosts().forEach(SimulatedHost::start);
