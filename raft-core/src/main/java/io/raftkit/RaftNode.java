@@ -341,8 +341,10 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
 
     /**
      * Declares this node's state correct although it was reported to differ from other replicas, which allows the node
-     * to send snapshots to other members again. A later difference is reported again. The future completes with the
-     * last applied index once the decision is durable.
+     * to send snapshots to other members again. The decision survives a restart, and the node is not outvoted until the
+     * states are equal, or all other members have been rebuilt or accepted after it. Until then, a node whose state is
+     * proven to differ keeps reporting that, unless you accept it a second time. A later difference is reported again.
+     * The future completes with the last applied index once the decision is durable.
      */
     public CompletableFuture<Long> acceptState() {
         return requests.acceptState();

@@ -7,6 +7,7 @@ import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RequestId;
 import io.raftkit.model.Suffrage;
+import io.raftkit.phrases.Phrase;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -338,7 +339,7 @@ final class Membership {
                     : "";
             refuse(
                     request,
-                    applicant.id() + " understands only " + describe(request.levels()) + ", but the cluster uses "
+                    applicant.id().value() + Phrase.TOO_OLD + describe(request.levels()) + ", but the cluster uses "
                             + describe(inUse) + ": start it with the version of the members" + ofTransport);
         } else if (server.configuration().concerns(applicant.id())) {
             takePlaceAgain(applicant);

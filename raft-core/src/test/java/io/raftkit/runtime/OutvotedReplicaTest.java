@@ -363,6 +363,49 @@ class OutvotedReplicaTest {
     }
 
     @Test
+    void anAcceptedMemberIsNotOutvotedUntilTheOthersAreRebuilt() throws IOException {
+        spoil("n1", "n2");
+        assertThat(health("n3").reason()).contains("n3 is outvoted", "compare their data");
+
+        cluster.get(cluster.node("n3").acceptState());
+        reachNextRun();
+        restart("n3");
+        reachNextRun();
+        for (String id : List.of("n1", "n2")) {
+            assertThat(health("n3").isReady()).isTrue();
+            assertThat(health("n3").reason()).contains("'raftkit member rebuild ID --from n3'");
+            cluster.get(cluster.node(id).rebuildState(NodeId.of("n3")));
+            reachNextRun();
+        }
+
+        assertThat(health("n3").reason()).doesNotContain("n3");
+        if (isOnDisk) { // n1 has differed from n2 between the rebuilds, and no hash can clear it
+            IDS.forEach(id -> cluster.get(cluster.node(id).acceptState()));
+        }
+        assertAllHealthyWith("ab");
+        assertN3CanBeOutvoted();
+    }
+
+    @Test
+    void acceptingAllMembersEndsTheReportAndTheDecision() throws IOException {
+        spoil("n3");
+
+        IDS.forEach(id -> cluster.get(cluster.node(id).acceptState()));
+        cluster.pass(SECONDS);
+
+        assertThat(IDS).map(id -> health(id).reason()).containsOnly("");
+        state("n3").restore(Bytes.utf8("ab").asInputStream());
+        assertN3CanBeOutvoted();
+    }
+
+    private void assertN3CanBeOutvoted() throws IOException {
+        reachNextRun();
+        spoil("n3");
+        cluster.pass(SECONDS);
+        assertThat(health("n3").isReady()).isFalse();
+    }
+
+    @Test
     void aMarkedVoterOutvotesNoOther() throws IOException {
         spoil("n3");
         spoil("n2", "n3");

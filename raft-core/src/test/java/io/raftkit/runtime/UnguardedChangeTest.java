@@ -142,6 +142,19 @@ class UnguardedChangeTest {
     }
 
     @Test
+    void anAcceptedStateIsStillReportedButNotOutvotedAfterARestart() {
+        deploy("n1", 2, false);
+        cluster.await(() -> cluster.node("n1").health().reason().contains("is outvoted"));
+        cluster.get(cluster.node("n1").acceptState());
+
+        deploy("n1", 2, false);
+        sell(50);
+
+        assertThat(cluster.node("n1").health().isReady()).isTrue();
+        assertThat(cluster.node("n1").health().reason()).contains("--from n1");
+    }
+
+    @Test
     void aGuardedChangeWithOtherResultsPasses() {
         for (String id : IDS) {
             deploy(id, 2, true);

@@ -10,6 +10,7 @@ import io.raftkit.RaftNodeBuilder;
 import io.raftkit.fixtures.Holder;
 import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.shapes.DescribedState;
 import io.raftkit.shapes.SnapshotScope;
@@ -119,6 +120,25 @@ class StateRolloutTest {
                 .hasMessageContainingAll("Sum.count", "comes into force", "@JsonIgnoreProperties");
         ids.forEach(id -> restart(id, COUNTED, 1));
         ids.forEach(id -> assertState(id, new Counted(2, 2)));
+    }
+
+    @Test
+    void anOutvotedNodeThatBlocksTheRemovalOfAFieldNamesTheWayOut() {
+        begin(COUNTED);
+        restart("n3", new Build<>(new Counted(0, 0), (old, version) -> old), 2);
+        propose();
+        cluster.await(() -> !cluster.node("n3").health().isReady());
+        cluster.get(cluster.node("n3").snapshot());
+        List.of("n3", "n2", "n1").forEach(id -> restart(id, SUM, 2));
+        assertThat(cluster.node("n3").health().reason()).contains("back to the active version", "--from");
+
+        restart("n1", COUNTED, 1);
+        cluster.get(cluster.node("n3").rebuildState(NodeId.of("n1")));
+        restart("n1", SUM, 2);
+
+        ids.forEach(id -> assertState(id, new Sum(2)));
+        assertThat(cluster.leader().status().configuration().levels().application())
+                .isEqualTo(2);
     }
 
     @Test

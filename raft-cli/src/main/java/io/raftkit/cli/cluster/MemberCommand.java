@@ -120,7 +120,8 @@ public final class MemberCommand {
             name = "rebuild",
             description = {
                 "Replaces the state of a running member with a snapshot from a member that has not diverged.",
-                "The member keeps its log and its vote. Fix the cause of the divergence first."
+                "The member keeps its log and its vote. Fix the cause of the divergence first.",
+                "Also save and compare the members' data first, because a majority can be wrong."
             },
             footer = {"", "Example: raftkit member rebuild 3"})
     int rebuild(
@@ -150,7 +151,8 @@ public final class MemberCommand {
             name = "accept",
             description = {
                 "Declares the state of a member correct, although it was reported as diverged.",
-                "The member may then lead, make backups, and send that state to the others."
+                "The member may then lead, make backups, and send that state to the others.",
+                "It is not outvoted again until the others are rebuilt, but still reports the difference."
             },
             footer = {"", "Example: raftkit member accept 3"})
     int accept(
@@ -166,6 +168,7 @@ public final class MemberCommand {
         try (ClusterAccess cluster = in.connect()) {
             if (named == null) {
                 acceptAll(cluster);
+                acceptAll(cluster); // an outvoted member keeps reporting until the others are accepted after it
             } else {
                 cluster.acceptState(named);
             }

@@ -153,7 +153,8 @@ record Evidence(NodeId self, Configuration members, Map<NodeId, HashReport> repo
                         .collect(Collectors.joining(" against "))
                 + (copies.isEmpty()
                         ? ""
-                        : "; " + Mismatch.list(copies) + " got a peer's snapshot, and cannot confirm it")
+                        : "; " + Mismatch.list(copies)
+                                + " got a peer's snapshot or was accepted, and cannot confirm it")
                 + (absent.isEmpty() ? "" : "; no hash came from " + Mismatch.list(absent));
     }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * earlier releases ignore: a new kind of message would break programs that switch over all kinds.
  *
  * @param wanted the entry after which the receiver should hash its state, {@link #ONLY_ANSWER} or {@link #NO_ANSWER}
- * @param copiedAt the last entry that the sender may have got in another member's snapshot; 0 if none
+ * @param copiedAt the last entry that the sender may have got in another member's snapshot, or that was accepted
  * @param hash the sender's latest hash; null if it has none
  * @param version the sender's application version
  * @param difference the divergence that is recorded for the sender itself; null if it has none

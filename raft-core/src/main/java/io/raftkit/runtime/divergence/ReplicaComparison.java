@@ -307,14 +307,14 @@ public final class ReplicaComparison {
                     upgrade.end();
                 }
                 checksums.ignoreUpTo(checksums.lastApplied());
-                condition.agrees();
+                suspicion.accept();
                 LOG.info("{}: an operator has accepted its state", settings);
                 firstStates.accept();
                 execute(this::announce);
                 answer.complete(checksums.lastApplied());
             } catch (IOException | RuntimeException e) {
                 answer.completeExceptionally(
-                        new StorageException(settings + " cannot delete its divergence marker: " + e, e));
+                        new StorageException(settings + " cannot update its divergence marker: " + e, e));
             }
         }));
     }

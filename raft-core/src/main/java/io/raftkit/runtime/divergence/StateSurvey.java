@@ -59,6 +59,9 @@ final class StateSurvey {
     /** The reports with a hash that is recent enough for the running survey. */
     private final Map<NodeId, HashReport> hashes = new TreeMap<>();
 
+    /** Each member's last {@link HashReport#copiedAt}. */
+    private final Map<NodeId, Long> copiedAt = new TreeMap<>();
+
     /** The members that the running survey waits for. */
     private List<NodeId> awaited = List.of();
 
@@ -120,16 +123,25 @@ final class StateSurvey {
     }
 
     void onReport(NodeId from, HashReport report) {
-        if (!hasher.isSupported()) {
+        if (!settings.config().compareReplicas()) {
             return;
         }
+        Long before = copiedAt.put(from, report.copiedAt());
+        if (before != null && before != report.copiedAt()) {
+            asked.remove(from); // its state has changed, so the backoff does not apply
+        }
         note(from, report);
-        if (report.wanted() > 0) {
+        if (report.wanted() > 0 && hasher.isSupported()) {
             hasher.request(report.wanted());
         }
         if (report.wanted() != HashReport.NO_ANSWER) {
             peers.send(from, own(HashReport.NO_ANSWER).encode());
         }
+    }
+
+    /** Whether all other members have reported a state that was copied or accepted at this entry or later. */
+    boolean areAllReplacedSince(long entry) {
+        return peers.members().stream().allMatch(member -> copiedAt.getOrDefault(member, 0L) >= entry);
     }
 
     private void note(NodeId member, HashReport report) {
@@ -152,7 +164,7 @@ final class StateSurvey {
         Divergence divergence = condition.now().divergence();
         return new HashReport(
                 wanted,
-                checksums.lastApplied(),
+                hasher.isSupported() ? checksums.lastApplied() : 0, // so that no survey waits for a state on disk
                 condition.copiedAt(),
                 hasher.isHashing(),
                 hasher.latest(),
@@ -203,7 +215,8 @@ final class StateSurvey {
         begunAt = clock.nanoTime();
     }
 
-    private void ask() {
+    /** Asks the members for their reports, and during a survey for their hashes. */
+    void ask() {
         if (index != HashReport.ONLY_ANSWER && !hasHashOf(settings.self())) {
             hasher.request(index);
         }

@@ -38,6 +38,9 @@ import org.slf4j.LoggerFactory;
  *   proven different             is outvoted
  *   neither                      reports the difference, and hands over if its results were in the minority
  * </pre>
+ *
+ * <p>Once an operator has accepted its state, no member counts against this node, until the states are equal or all
+ * other members have been rebuilt or accepted too.
  */
 @NodeScope
 final class Suspicion {
@@ -146,6 +149,13 @@ final class Suspicion {
         if (open == null || !isOpen() || isPaused()) {
             return;
         }
+        if (isAccepted() && survey.areAllReplacedSince(condition.acceptedAt())) {
+            endAcceptance(open);
+            return;
+        }
+        if (isAccepted() && !hasher.isSupported()) {
+            survey.ask();
+        }
         if (++steps % MAX_IDLE_STEPS == 0) {
             condition.retrySaving();
         }
@@ -173,6 +183,34 @@ final class Suspicion {
         }
     }
 
+    /** Ends the report, except the first time that a state is accepted which is proven to differ. */
+    void accept() throws IOException {
+        Divergence open = condition.now().divergence();
+        Divergence remaining = null;
+        if (open != null
+                && (open.verdict() == Verdict.WRONG
+                        || (open.isOutvoted() && hasher.isRepeatable().orElse(false)))) {
+            remaining = new Divergence(open.difference(), Verdict.UNDECIDED, List.of(), open.evidence());
+        }
+        condition.accept(checksums.lastApplied(), remaining);
+        vote = null;
+        pausedUntil = Long.MIN_VALUE;
+        survey.restart();
+    }
+
+    private boolean isAccepted() {
+        return condition.acceptedAt() > 0;
+    }
+
+    private void endAcceptance(Divergence open) {
+        if (survey.areAllReplacedSince(open.difference().firstIndex())) {
+            checksums.restored(checksums.lastApplied());
+            clear("all other members were rebuilt or accepted");
+        } else {
+            condition.endAcceptance(); // the decision was about an earlier difference
+        }
+    }
+
     private boolean needsFirstStateOf(NodeId member) {
         StateDigest ours = firstStates.ours();
         return ours != null && ours.size() > 0 && !beganWithLess.containsKey(member);
@@ -185,7 +223,7 @@ final class Suspicion {
     }
 
     private boolean counts(NodeId member) {
-        return !needsFirstStateOf(member) && !beganWithLess.getOrDefault(member, false);
+        return !isAccepted() && !needsFirstStateOf(member) && !beganWithLess.getOrDefault(member, false);
     }
 
     void onChecksum(NodeId from, ChecksumsResponse response, long checksum) {

@@ -3,6 +3,7 @@ package io.raftkit.runtime.divergence;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.ReplicaDifference;
+import io.raftkit.phrases.Phrase;
 import io.raftkit.runtime.checksum.RunChecksums;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
@@ -101,7 +102,8 @@ final class UpgradeCheck {
         if (!isOpen()
                 || active == null
                 || !rollout.hasCaughtUp()
-                || condition.now().isOutvoted()) {
+                || condition.now().isOutvoted()
+                || (condition.acceptedAt() > 0 && condition.now().divergence() != null)) {
             return false;
         }
         List<NodeId> notUpgraded = peers.members().stream()
@@ -144,8 +146,8 @@ final class UpgradeCheck {
 
     private void differs(long index, List<NodeId> majority) {
         int own = settings.levels().application();
-        String what = settings.self() + " differs from " + Mismatch.list(majority) + " in its declared state at entry "
-                + index;
+        String what =
+                settings.self() + " differs from " + Mismatch.list(majority) + Phrase.STATES_DIFFER + "entry " + index;
         String cause = "It runs version " + own + ", which must behave like version " + activeVersion()
                 + " until it is active: stop the rollout, and guard each change of logic by"
                 + " context.applicationVersion() >= " + own;

@@ -19,9 +19,10 @@ import java.util.stream.Stream;
  * brackets for a part of the description.
  *
  * @param replacedAt the divergence concerns only snapshots before this entry; 0 if it concerns the current state
- * @param copiedAt the last entry of the latest snapshot from another member; 0 if none is known
+ * @param copiedAt see {@link ConditionTracker#copiedAt}
+ * @param acceptedAt see {@link ConditionTracker#acceptedAt}
  */
-public record DivergenceMarker(Divergence divergence, long replacedAt, long copiedAt) {
+public record DivergenceMarker(Divergence divergence, long replacedAt, long copiedAt, long acceptedAt) {
     /** The value of {@code SnapshotStore.note()} in a store whose snapshots were moved to another store. */
     public static final Bytes MOVED = Bytes.utf8("moved to another store\n");
 
@@ -29,6 +30,7 @@ public record DivergenceMarker(Divergence divergence, long replacedAt, long copi
             Pattern.compile("(?:outvoted|named) in entries (?<first>\\d+) to (?<last>\\d+) by (?<majority>.*)\n"
                     + "(?:replaced at (?<replaced>\\d+)\n)?"
                     + "(?<description>.*?)(?:\\. (?<evidence>.*?))?"
+                    + "(?: \\[accepted at (?<accepted>\\d+)])?"
                     + "(?: \\[(?<verdict>\\w+), copied at (?<copied>\\d+)])?\n");
 
     /**
@@ -50,7 +52,7 @@ public record DivergenceMarker(Divergence divergence, long replacedAt, long copi
     /**
      * The marker of a replica that agrees with the others. Snapshots before {@code replacedAt} remain marked as wrong.
      */
-    static DivergenceMarker ofAgreeing(NodeId node, long replacedAt, long copiedAt) {
+    static DivergenceMarker ofAgreeing(NodeId node, long replacedAt, long copiedAt, long acceptedAt) {
         long barredBefore = Math.max(1, replacedAt);
         String text = node
                 + (barredBefore == 1
@@ -60,7 +62,8 @@ public record DivergenceMarker(Divergence divergence, long replacedAt, long copi
         return new DivergenceMarker(
                 new Divergence(new ReplicaDifference(node, 1, barredBefore, text), verdict, List.of(), ""),
                 barredBefore,
-                copiedAt);
+                copiedAt,
+                acceptedAt);
     }
 
     public ReplicaDifference difference() {
@@ -86,14 +89,18 @@ public record DivergenceMarker(Divergence divergence, long replacedAt, long copi
                                 .map(NodeId::of)
                                 .toList(),
                         Objects.requireNonNullElse(parts.group("evidence"), ""));
-                return new DivergenceMarker(divergence, number(parts, "replaced"), number(parts, "copied"));
+                return new DivergenceMarker(
+                        divergence, number(parts, "replaced"), number(parts, "copied"), number(parts, "accepted"));
             }
         } catch (IllegalArgumentException e) {
             // A number, an id or the verdict is corrupt.
         }
         String description = node + " may have differed from other members, but its note on that is damaged";
         return new DivergenceMarker(
-                new Divergence(new ReplicaDifference(node, 1, 1, description), Verdict.OUTVOTED, List.of(), ""), 0, 0);
+                new Divergence(new ReplicaDifference(node, 1, 1, description), Verdict.OUTVOTED, List.of(), ""),
+                0,
+                0,
+                0);
     }
 
     private static long number(Matcher parts, String group) {
@@ -105,6 +112,7 @@ public record DivergenceMarker(Divergence divergence, long replacedAt, long copi
                 + difference().firstIndex() + " to " + difference().lastIndex() + " by "
                 + divergence.majority().stream().map(NodeId::value).collect(Collectors.joining(" ")) + "\n"
                 + (replacedAt == 0 ? "" : "replaced at " + replacedAt + "\n")
-                + divergence.describe() + " [" + divergence.verdict() + ", copied at " + copiedAt + "]\n");
+                + divergence.describe() + (acceptedAt == 0 ? "" : " [accepted at " + acceptedAt + "]")
+                + " [" + divergence.verdict() + ", copied at " + copiedAt + "]\n");
     }
 }

@@ -171,6 +171,14 @@ public final class Rollout {
         return configuration.levels().application() > 0 ? 0 : firstVersion;
     }
 
+    /** Whether this node's wrong state holds back a version that takes no snapshots until it is active. */
+    public boolean blocksOwnRebuild(Configuration configuration) {
+        return !condition.now().canReadLinearizably()
+                && schemas.objectionToSnapshot(
+                                configuration.levels(), view.all().inForce())
+                        != null;
+    }
+
     public boolean isReleased() {
         return isReleased;
     }

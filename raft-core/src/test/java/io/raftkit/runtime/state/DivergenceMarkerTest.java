@@ -28,6 +28,7 @@ class DivergenceMarkerTest {
                 new Divergence(
                         new ReplicaDifference(N1, 257, 512, "n1 differs"), Divergence.Verdict.OUTVOTED, majority, ""),
                 replacedAt,
+                0,
                 0);
     }
 

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.RaftHost;
 import io.raftkit.RaftNode;
+import io.raftkit.error.StateMachineException;
 import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.memory.MemoryNetwork;
 import io.raftkit.model.Bytes;
@@ -101,6 +102,40 @@ class DamagedStateTest {
             nodes.write("d");
             assertThatThrownBy(() -> nodes.cluster.get(node.administration().backup()))
                     .hasStackTraceContaining("damaged");
+        }
+    }
+
+    @Test
+    void theOnlyMemberStopsAtDamageAndAdvisesABackup() throws IOException {
+        try (NodesOnDisk nodes = new NodesOnDisk(root, Kept.IN_MAPDB, "n1")) {
+            nodes.stop("n1");
+            flipValue(state());
+            RaftNode node = nodes.start("n1");
+
+            assertThatThrownBy(() -> nodes.write("again")).hasMessageContaining("restore a backup");
+            assertThat(node.failure()).containsInstanceOf(StateMachineException.class);
+        }
+    }
+
+    @Test
+    void aPeerMendsDamageThatTheReplayMeetsBeforeThatPeerHasJoined() throws IOException {
+        try (NodesOnDisk nodes = new NodesOnDisk(root, Kept.IN_MAPDB, "n1")) {
+            nodes.stop("n1");
+            Path earlier = Files.createDirectory(root.resolve("earlier"));
+            for (Path file : files(state(), "")) {
+                Files.copy(file, earlier.resolve(file.getFileName()));
+            }
+            nodes.start("n1");
+            nodes.write("again");
+            nodes.start("n2");
+            assertThat(nodes.read("n2")).isEqualTo("again");
+            nodes.stop("n1");
+            Files.move(state(), root.resolve("later")); // as if n1 had crashed before its next commit
+            flipValue(Files.move(earlier, state()));
+
+            nodes.awaitMended(nodes.start("n1"));
+
+            assertThat(nodes.read("n1")).isEqualTo("again");
         }
     }
 

@@ -67,8 +67,12 @@ final class NodesOnDisk implements AutoCloseable {
         try {
             RaftNode node = cluster.start(
                     id,
-                    builder -> builder.stateMachine(machine)
-                            .members(ids.stream().map(VirtualCluster::endpoint).toList())
+                    builder -> (ids.contains(id)
+                                    ? builder.members(ids.stream()
+                                            .map(VirtualCluster::endpoint)
+                                            .toList())
+                                    : builder.join(VirtualCluster.endpoint(id), VirtualCluster.endpoint(ids.get(0))))
+                            .stateMachine(machine)
                             .config(RaftConfig.builder().trailingBytes(100_000).build())
                             .log(MapDbLogStore.open(data.resolve("log"), SMALL_SEGMENTS))
                             .snapshots(FileSnapshotStore.open(data.resolve("snapshots"))));
