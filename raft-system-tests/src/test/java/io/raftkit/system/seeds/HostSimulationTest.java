@@ -44,6 +44,7 @@ class HostSimulationTest {
                     return report;
                 })
                 .toList();
+        System.out.print(coverage.exemptions());
 
         assertThat(reports).allMatch(report -> report.acknowledged() > 0);
         if (seeds >= SEEDS) {

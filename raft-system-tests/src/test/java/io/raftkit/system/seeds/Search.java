@@ -10,6 +10,7 @@ import io.raftkit.testkit.simulation.SimulationReport;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -20,10 +21,10 @@ class Search {
     @Test
     void nodes() throws InterruptedException {
         Queue<SimulationReport> reports = new ConcurrentLinkedQueue<>();
-        FreshSeeds.search(
+        searchWithFeatures(
                 "nodes",
                 30,
-                seed -> reports.add(Swarm.ofNodes(seed, new Coverage())
+                (seed, coverage) -> reports.add(Swarm.ofNodes(seed, coverage)
                         .replayedBy(kept -> SimulationTest.replay(seed, kept))
                         .run()));
         SimulationTest.assertManySeedsReachRareCases(reports);
@@ -31,7 +32,17 @@ class Search {
 
     @Test
     void hosts() throws InterruptedException {
-        FreshSeeds.search("hosts", 20, seed -> HostSimulationTest.run(seed, new Coverage()));
+        searchWithFeatures("hosts", 20, HostSimulationTest::run);
+    }
+
+    private static void searchWithFeatures(String name, int percentOfTime, BiConsumer<Long, Coverage> simulation)
+            throws InterruptedException {
+        Coverage coverage = new Coverage();
+        try {
+            FreshSeeds.search(name, percentOfTime, seed -> simulation.accept(seed, coverage));
+        } finally {
+            System.out.print(coverage.exemptions());
+        }
     }
 
     @Test

@@ -48,6 +48,7 @@ class SimulationTest {
                         .toArray();
         Coverage coverage = new Coverage();
         List<SimulationReport> reports = runAll(seeds, coverage);
+        System.out.print(coverage.exemptions());
         assertThat(reports).allMatch(report -> report.acknowledged() > 0);
         if (seeds.length >= FEW_SEEDS) {
 

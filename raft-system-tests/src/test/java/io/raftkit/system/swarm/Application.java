@@ -45,6 +45,9 @@ final class Application {
     boolean isDeclared;
     boolean isOnDisk;
 
+    /** Whether a wrongly applied command shows only in its own result, and not in all later ones. */
+    boolean showsErrorOnce;
+
     /** The virtual time until which commits of states find no space. */
     long stateDiskFullUntil;
 

@@ -20,7 +20,7 @@ import java.util.List;
  * them is restored on new servers, which run the latest release.
  */
 final class BackupsAndRestores extends Feature {
-    private record Backup(Group group, Snapshot snapshot, Bytes state) {}
+    record Backup(Group group, Snapshot snapshot, Bytes state) {}
 
     private final List<Backup> backups = new ArrayList<>();
 
@@ -52,11 +52,14 @@ final class BackupsAndRestores extends Feature {
 
     @Override
     void check() {
-        anyOf(backups).ifPresent(this::restore);
+        anyOf(backups).ifPresent(backup -> {
+            restore(swarm, backup, Draw.one(random, 1, 3));
+            swarm.coverage.add(FeatureKind.BACKUPS);
+        });
     }
 
-    private void restore(Backup backup) {
-        try (Disaster disaster = new Disaster(swarm, Draw.one(random, 1, 3))) {
+    static void restore(Swarm swarm, Backup backup, int servers) {
+        try (Disaster disaster = new Disaster(swarm, servers)) {
             SimulatedCluster cluster = disaster.cluster;
             cluster.note("the backup up to entry " + backup.snapshot.index() + " is restored");
             cluster.hashes().conflicting(backup.snapshot.lastIncluded(), 0);
@@ -72,7 +75,6 @@ final class BackupsAndRestores extends Feature {
                                 bytes -> {});
             }
             disaster.requireServiceWith(backup.group, backup.snapshot.index());
-            swarm.coverage.add(FeatureKind.BACKUPS);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

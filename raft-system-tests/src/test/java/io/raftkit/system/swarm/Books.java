@@ -8,8 +8,8 @@ import java.io.IOException;
  * The part of the state that all releases of the simulated application have.
  *
  * @param hash covers all applied commands, and is equal on all replicas
- * @param error 1 once a command was applied wrongly. It shows in all later results and travels in
- *     snapshots, so the simulation can tell a wrong state from a correct one
+ * @param error 1 once a command was applied wrongly. It travels in snapshots, so the simulation can tell a
+ *     wrong state from a correct one
  * @param dueAt the time of the timer; 0 if none is set
  * @param lastText the text of the last command, which gives snapshots different lengths
  */

@@ -25,7 +25,7 @@ final class CorruptSnapshots extends Feature {
             return false;
         }
         replica.corruptSnapshot = replica.disk.snapshots().getLast().snapshot();
-        replica.ofSnapshot.inject();
+        replica.corrupt(replica.ofSnapshot);
         swarm.operator.call();
         return true;
     }

@@ -16,7 +16,7 @@ final class CorruptStates extends Feature {
     void begin() {
         atMembers(4, FaultKind.DISK, "gets a corrupt state", (replica, node) -> {
             if (replica.hasStateFile && swarm.replicas(replica.group).stream().noneMatch(Replica::isCorrupt)) {
-                replica.ofState.inject();
+                replica.corrupt(replica.ofState);
                 swarm.operator.call();
             }
         });

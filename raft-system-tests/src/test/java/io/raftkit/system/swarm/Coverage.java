@@ -3,12 +3,15 @@ package io.raftkit.system.swarm;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.Risk;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The features that have had an effect in some runs, and the causes and risks that nodes have reported. Thread-safe.
+ * The features that have had an effect in some runs, the causes and risks that nodes have reported, and the exemptions
+ * that seeds have used. Thread-safe.
  */
 public final class Coverage {
     /** These need a server of another release, a real transport, or real files. */
@@ -19,6 +22,21 @@ public final class Coverage {
     private static final Set<Enum<?>> HOSTS_ONLY = Set.of(NodeHealth.Cause.LOG_DISK_FULL);
 
     private final Set<Enum<?>> reached = ConcurrentHashMap.newKeySet();
+
+    private final Map<Exemption, Set<Long>> exempted = new ConcurrentHashMap<>();
+
+    public void exempt(Exemption exemption, long seed) {
+        exempted.computeIfAbsent(exemption, any -> ConcurrentHashMap.newKeySet())
+                .add(seed);
+    }
+
+    /** A table of all exemptions, with the number of seeds that have used each. */
+    public String exemptions() {
+        return Stream.of(Exemption.values())
+                .map(each -> "%6d %-24s %s%n"
+                        .formatted(exempted.getOrDefault(each, Set.of()).size(), each, each.reason))
+                .collect(Collectors.joining("", " seeds exemption%n".formatted(), ""));
+    }
 
     void add(Enum<?> item) {
         reached.add(item);

@@ -28,12 +28,12 @@ final class DeclaredLedger<C extends Release.Command, S extends Release.State<S>
 
     @Override
     public String query(String query) {
-        return ledger.answer(state().books());
+        return ledger.answer(query, state().books());
     }
 
     @Override
     public Optional<QueryCapture<String>> captureQuery(String query) {
-        return ledger.captureQuery(state().books());
+        return ledger.captureQuery(query, state().books());
     }
 
     @Override
@@ -44,6 +44,6 @@ final class DeclaredLedger<C extends Release.Command, S extends Release.State<S>
     @Override
     public void restore(InputStream source) throws IOException {
         super.restore(source);
-        ledger.became(state().books());
+        ledger.restored(state().books());
     }
 }

@@ -10,6 +10,8 @@ final class Divergence extends Feature {
     /** Members compare their results in runs of so many entries. */
     static final int RUN = 256;
 
+    static final String IS_NOTICED = "Divergence Is Noticed";
+
     private static final int MAX_RUNS = 5;
 
     private boolean isInjected;
@@ -60,26 +62,57 @@ final class Divergence extends Feature {
 
     @Override
     void check() {
+        Group group = swarm.world().groups().get(0);
+        swarm.world()
+                .groups()
+                .forEach(each -> swarm.replicas(each).forEach(replica -> replica.failsNextCommand = false));
         requireEqualStates(swarm);
+        if (swarm.members(group).size() > 1
+                && swarm.members(group).stream().allMatch(Replica::isCorrect)
+                && !swarm.exempts(Exemption.DELAYED_ALARM, swarm.has(FeatureKind.VARYING_RESULTS))) {
+            new PromisedAlarm(swarm, group, outvotesByResults()).check();
+        }
     }
 
+    static boolean statesDiffer(Swarm swarm, Group group) {
+        return swarm.members(group).stream().map(Replica::isCorrect).distinct().count() > 1;
+    }
+
+    /** Requires an alarm for each difference that ADR 0031 promises to find. The operator repairs the others too. */
     static void requireEqualStates(Swarm swarm) {
         for (Group group : swarm.world().groups()) {
-            for (int runs = 0;
-                    swarm.members(group).stream()
-                                    .map(Replica::isCorrect)
-                                    .distinct()
-                                    .count()
-                            > 1;
-                    runs++) {
+            for (int runs = 0; statesDiffer(swarm, group); runs++) {
                 if (runs == MAX_RUNS) {
                     throw group.failure(
-                            "Divergence Is Noticed",
+                            IS_NOTICED,
                             "the states differ, but all members are healthy" + swarm.operator.describe(group));
                 }
-                // After harmless variation, the members back off before they compare their states again.
-                letMembersCompare(swarm, group, swarm.has(FeatureKind.VARYING_RESULTS) ? 16 << runs : 8);
+                if (swarm.exempts(Exemption.UNSEEN_DIFFERENCE, !showsInComparedResults(swarm, group))) {
+                    swarm.operator.differences.compareData(group);
+                    swarm.operator.makeHealthy();
+                } else {
+                    boolean isDelayed = swarm.exempts(Exemption.DELAYED_ALARM, swarm.has(FeatureKind.VARYING_RESULTS));
+                    letMembersCompare(swarm, group, isDelayed ? 16 << runs : 8);
+                }
             }
+            swarm.exempts(
+                    swarm.historyOf(group).hasHadBadRelease()
+                            ? Exemption.ALL_WRONG_BY_RELEASE
+                            : Exemption.ALL_WRONG_BY_SPREAD,
+                    swarm.members(group).stream().noneMatch(Replica::isCorrect));
         }
+    }
+
+    /** Whether the leader and a follower have, or will get, different results in a run that both have applied whole. */
+    private static boolean showsInComparedResults(Swarm swarm, Group group) {
+        Replica leader = swarm.replica(group, group.leader().orElseThrow().id());
+        return !swarm.application.showsErrorOnce
+                || swarm.members(group).stream().anyMatch(follower -> {
+                    long index = Math.max(leader.lastWrongResult, follower.lastWrongResult);
+                    return leader.isCorrect() != follower.isCorrect()
+                            && index > 0
+                            && leader.hasWholeRunOf(index)
+                            && follower.hasWholeRunOf(index);
+                });
     }
 }

@@ -2,10 +2,8 @@ package io.raftkit.system.swarm;
 
 import io.raftkit.RaftNode;
 import io.raftkit.model.Risk;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
+import java.util.HashMap;
+import java.util.Map;
 
 /** What the {@link Operator} does when replicas are reported to differ: "Replicas differ" in OPERATIONS.md. */
 final class DivergenceRepair {
@@ -14,8 +12,7 @@ final class DivergenceRepair {
 
     private final Swarm swarm;
 
-    /** The nodes that are being rebuilt from a state that the operator has chosen. */
-    private final Set<RaftNode> rebuilding = new HashSet<>();
+    private final Map<Group, DataComparison> comparisons = new HashMap<>();
 
     /** When faults or incomparable states have last kept an alarm from ending. */
     private long undecidableAt;
@@ -40,13 +37,9 @@ final class DivergenceRepair {
         if (!areComparable) {
             undecidableAt = swarm.time().now();
         }
-        return swarm.has(FeatureKind.VARYING_RESULTS)
-                && !areComparable
-                && swarm.members(group).stream()
-                                .map(Replica::isCorrect)
-                                .distinct()
-                                .count()
-                        == 1;
+        return swarm.exempts(
+                Exemption.UNDECIDABLE_ALARM,
+                swarm.has(FeatureKind.VARYING_RESULTS) && !areComparable && !Divergence.statesDiffer(swarm, group));
     }
 
     /** Whether results vary, and a member cannot prove the states equal until its hung disk is repaired. */
@@ -80,18 +73,35 @@ final class DivergenceRepair {
                             + node.risks() + swarm.operator.describe(replica.group));
         } else if (swarm.operator.versions.addMissingGuards()) {
             swarm.operator.call();
-        } else if (age >= ROUNDS_UNTIL_COMPARED) {
-            decideByData(replica, node);
-        } else if (isOutvoted && !hasSpreadUnnoticed(replica, node)) {
-            rebuildAsAdvised(replica, node);
+        } else if (isOutvoted || age >= ROUNDS_UNTIL_COMPARED) {
+            if (isOutvoted && !swarm.historyOf(replica.group).wasWrong(replica) && !Rebuilds.hasFallenBack(node)) {
+                replica.group.expect(
+                        swarm.exempts(Exemption.WRONG_MAJORITY, hadWrongMajority(replica, node)),
+                        Operator.NO_FALSE_ALARM,
+                        () -> replica + " is outvoted by copies of a suspect" + swarm.operator.describe(replica.group));
+            }
+            compareData(replica.group);
         }
     }
 
-    /**
-     * Whether the wrong state had its majority before any mismatch was found. OPERATIONS.md lists that among the cases that
-     * cannot be noticed, and the operator has to compare the data.
-     */
-    private boolean hasSpreadUnnoticed(Replica replica, RaftNode node) {
+    void compareData(Group group) {
+        comparisons.computeIfAbsent(group, any -> new DataComparison(swarm, group));
+    }
+
+    /** Continues the repair of a group, once in each election timeout. */
+    void round(Group group) {
+        DataComparison open = comparisons.get(group);
+        if (open != null && !open.step()) {
+            comparisons.remove(group);
+        }
+    }
+
+    boolean isRepairing(Group group) {
+        return comparisons.containsKey(group);
+    }
+
+    /** Whether the wrong state had its majority before any mismatch was found. */
+    private boolean hadWrongMajority(Replica replica, RaftNode node) {
         long firstMismatch = node.gauges().differences().get(0).firstIndex();
         // A single voter may have outvoted this node before further voters were added.
         var then = replica.group
@@ -100,71 +110,6 @@ final class DivergenceRepair {
         boolean hadOneVoter = then != null && then.getValue().voters().size() == 1;
         int needed = Math.min(
                 hadOneVoter ? 1 : 2, node.status().configuration().voters().size());
-        return replica.isCorrect() && swarm.historyOf(replica.group).wrongBefore(firstMismatch) >= needed;
-    }
-
-    private void rebuildAsAdvised(Replica replica, RaftNode node) {
-        boolean wasCorrect = replica.isCorrect();
-        swarm.world().note("the operator rebuilds " + replica + ", as its health advises");
-        var unused = node.rebuildState().thenRun(() -> {
-            replica.group.expect(
-                    !isOutvoted(node),
-                    Operator.NO_DEAD_END,
-                    () -> replica + " is still outvoted after the advised rebuild");
-            if (!wasCorrect) {
-                swarm.coverage.add(FeatureKind.DIVERGENCE);
-            }
-            replica.group.expect(
-                    !wasCorrect
-                            || replica.isCorrect()
-                            || swarm.members(replica.group).stream().anyMatch(Replica::isCorrect),
-                    Operator.NO_HARMFUL_ADVICE,
-                    () -> replica
-                            + " had the last correct state, but was outvoted, and the advised rebuild has replaced it");
-        });
-    }
-
-    /** Accepts a correct state, and rebuilds all wrong ones from it. If no correct state is up to date, accepts any. */
-    private void decideByData(Replica replica, RaftNode node) {
-        List<Replica> members = swarm.members(replica.group);
-        long needed = node.status().snapshotIndex();
-        Replica source = members.stream()
-                .filter(Replica::isCorrect)
-                .filter(member -> member.node()
-                        .filter(other -> other.status().lastApplied() >= needed)
-                        .isPresent())
-                .findFirst()
-                .orElse(replica);
-        swarm.world().note("the operator compares the data, and chooses that of " + source);
-        for (Replica member : members) {
-            member.node().ifPresent(other -> {
-                var unused =
-                        member.isCorrect() || !source.isCorrect() ? other.acceptState() : rebuildFrom(source, other);
-            });
-        }
-    }
-
-    /** Whether writes must stay paused, because they could get the source of a rebuild outvoted again. */
-    boolean isRebuilding(Group group) {
-        return swarm.members(group).stream()
-                .flatMap(member -> member.node().stream())
-                .anyMatch(rebuilding::contains);
-    }
-
-    /** A rebuild that fails advises a snapshot at its source. */
-    private CompletableFuture<Long> rebuildFrom(Replica source, RaftNode wrong) {
-        rebuilding.add(wrong);
-        return wrong.rebuildState(source.id()).whenComplete((index, failure) -> {
-            rebuilding.remove(wrong);
-            if (failure == null) {
-                swarm.coverage.add(FeatureKind.DIVERGENCE);
-            } else if (failure.toString().contains("raftkit snapshot take")) {
-                swarm.later(
-                        0,
-                        () -> source.node().ifPresent(node -> {
-                            var unused = swarm.operator.versions.takeSnapshot(source.group, node);
-                        }));
-            }
-        });
+        return swarm.historyOf(replica.group).wrongBefore(firstMismatch) >= needed;
     }
 }

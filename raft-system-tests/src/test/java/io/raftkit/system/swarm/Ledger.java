@@ -17,6 +17,9 @@ final class Ledger {
     /** The text of a command that sets the timer, and of the command that the timer proposes. */
     static final String SET_TIMER = "set timer";
 
+    /** The query with which an operator checks the data against outside records. It answers true or false. */
+    static final String AUDIT = "audit";
+
     private static final String TIMER = "timer";
 
     final Application application;
@@ -27,6 +30,8 @@ final class Ledger {
     private final int oldestCorrectVersion;
     private final String wording;
     private @Nullable Replica replica;
+    private boolean hasApplied;
+    private boolean isLastWrong;
 
     Ledger(Swarm swarm, GroupId group, NodeId machine) {
         this.swarm = swarm;
@@ -59,8 +64,17 @@ final class Ledger {
             context.publish(Bytes.utf8(TIMER));
             swarm.coverage.add(FeatureKind.TIMERS);
         }
-        long error =
-                replica().failsNextCommand || context.applicationVersion() < oldestCorrectVersion ? 1 : before.error();
+        boolean lacksGuard = context.applicationVersion() < oldestCorrectVersion;
+        isLastWrong = replica().failsNextCommand || lacksGuard;
+        long error = isLastWrong ? 1 : before.error();
+        if (lacksGuard) {
+            swarm.historyOf(replica().group).appliedWithoutGuard(context.index());
+        }
+        if (!hasApplied) {
+            hasApplied = true;
+            replica().forgetResults();
+        }
+        replica().applied(context.index(), isLastWrong);
         replica().failsNextCommand = false;
         Books after = new Books(hash, error, dueAt, command.text());
         swarm.historyOf(replica().group).applied(replica(), context.index(), before, after);
@@ -74,8 +88,13 @@ final class Ledger {
         }
     }
 
-    /** Lets the simulation know the new state, and returns it. */
-    Books became(Books books) {
+    /** Lets the simulation know a state that was read from a snapshot or a file, and returns it. */
+    Books restored(Books books) {
+        replica().forgetResults();
+        return became(books);
+    }
+
+    private Books became(Books books) {
         replica().books = books;
         if (!replica().isCorrect()) {
             swarm.historyOf(replica().group).isWrong(replica());
@@ -84,15 +103,16 @@ final class Ledger {
     }
 
     String result(Books books) {
-        return answer(books) + Application.END_OF_COMMON_PART + books.error() + wording;
+        long shown = application.showsErrorOnce && !isLastWrong ? 0 : books.error();
+        return answer("", books) + Application.END_OF_COMMON_PART + shown + wording;
     }
 
-    String answer(Books books) {
-        return Long.toHexString(books.hash());
+    String answer(String query, Books books) {
+        return query.equals(AUDIT) ? String.valueOf(books.error() == 0) : Long.toHexString(books.hash());
     }
 
-    Optional<QueryCapture<String>> captureQuery(Books books) {
-        return application.secondStep.apply(replica(), answer(books));
+    Optional<QueryCapture<String>> captureQuery(String query, Books books) {
+        return query.equals(AUDIT) ? Optional.empty() : application.secondStep.apply(replica(), answer(query, books));
     }
 
     <C> Optional<TimedCommand<C>> nextTimer(Books books, Function<String, C> post) {

@@ -3,6 +3,7 @@ package io.raftkit.system.swarm;
 import io.raftkit.RaftNode;
 import io.raftkit.model.NodeHealth.Cause;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.RaftConfig;
 import io.raftkit.model.Risk;
 import io.raftkit.model.Suffrage;
 import io.raftkit.testkit.simulation.cluster.Extension;
@@ -32,21 +33,32 @@ final class Operator {
     /** The operator acts on a problem whenever it has lasted for so many further rounds. */
     private static final int ROUNDS_UNTIL_ACTION = 4;
 
-    /** A node gets so many rounds to repair corrupt files, before the operator asks whether it has a source. */
-    private static final int ROUNDS_TO_REPAIR = 24;
+    /** A replica that is no member gets so many rounds to disappear by itself. */
+    private static final int ROUNDS_TO_LEAVE = 24;
 
     /** Longer than the 30 s for which a node remembers another cluster, on a slow clock. */
     private static final int MAX_TIMEOUTS_UNTIL_HEALTHY = 500;
 
+    private static final int TIMEOUTS_UNTIL_SATURATED = 100;
+    private static final int TINY_BATCH_BYTES = 150;
+    private static final int TINY_TRANSFER_BYTES = 2_000;
+
     final VersionRepair versions;
+    final DivergenceRepair differences;
+    final DamageRepair damage;
     private final Swarm swarm;
-    private final DivergenceRepair differences;
 
     /** For each replica, the number of rounds for which it has had each of its present causes and risks. */
     private final Map<Replica, Map<Enum<?>, Integer>> ages = new HashMap<>();
 
     private boolean acts;
     private boolean isNeeded;
+
+    /** Whether clients write, so that members need not have applied the last entry to be healthy. */
+    private boolean hasClients;
+
+    /** Whether the operator leaves problems alone, so that a check can examine them. */
+    private boolean isAway;
 
     /** Whether machines that are down are started. Otherwise a fault or a feature keeps them down. */
     private boolean startsMachines;
@@ -55,6 +67,7 @@ final class Operator {
         this.swarm = swarm;
         this.versions = new VersionRepair(swarm);
         this.differences = new DivergenceRepair(swarm);
+        this.damage = new DamageRepair(swarm);
         this.acts = swarm.newRandom().nextBoolean();
     }
 
@@ -62,6 +75,7 @@ final class Operator {
     void watch() {
         swarm.later(swarm.timeout(), () -> {
             swarm.world().groups().forEach(group -> swarm.replicas(group).forEach(this::examine));
+            swarm.world().groups().forEach(differences::round);
             watch();
         });
     }
@@ -69,16 +83,49 @@ final class Operator {
     /** A feature has caused a problem that the cluster need not solve by itself. */
     void call() {
         isNeeded = true;
-        acts |= !swarm.hasFaults();
+        acts |= !swarm.hasFaults() && !isAway;
+    }
+
+    void whileAway(Runnable check) {
+        isAway = true;
+        acts = false;
+        check.run();
+        isAway = false;
     }
 
     void afterFaults(Runnable stopClients) {
         differences.afterFaults();
         if (isNeeded) {
+            hasClients = true;
+            if (!becomesHealthy(TIMEOUTS_UNTIL_SATURATED) && !isSaturated()) {
+                makeHealthy();
+            }
+            hasClients = false;
             stopClients.run();
+            long before;
+            do {
+                before = backlog();
+            } while (!becomesHealthy(TIMEOUTS_UNTIL_SATURATED) && backlog() < before);
             makeHealthy();
         }
         acts = false;
+    }
+
+    /** The committed entries that running members have yet to apply. */
+    private long backlog() {
+        return swarm.world().groups().stream()
+                .flatMapToLong(group -> swarm.members(group).stream()
+                        .flatMap(member -> member.node().stream())
+                        .mapToLong(node -> group.commitIndex() - node.status().lastApplied()))
+                .sum();
+    }
+
+    /** Whether a member lags, and the settings explain that. */
+    private boolean isSaturated() {
+        RaftConfig config = swarm.world().config();
+        return backlog() > 0
+                && (swarm.exempts(Exemption.SATURATED_LINK, config.maxBatchBytes() <= TINY_BATCH_BYTES)
+                        || swarm.exempts(Exemption.OUTRUN_TRANSFER, config.transferLogBytes() <= TINY_TRANSFER_BYTES));
     }
 
     /** An alarm about a member that was down or cut off can end only from now on. */
@@ -88,21 +135,25 @@ final class Operator {
 
     /** Follows the advice until all members of all groups are healthy. */
     void makeHealthy() {
-        acts = true;
-        startsMachines = true;
-        World world = swarm.world();
-        if (!world.run(
-                MAX_TIMEOUTS_UNTIL_HEALTHY * swarm.timeout(),
-                () -> world.groups().stream().allMatch(this::isHealthy))) {
-            Group group = world.groups().stream()
+        if (!becomesHealthy(MAX_TIMEOUTS_UNTIL_HEALTHY)) {
+            Group group = swarm.world().groups().stream()
                     .filter(each -> !isHealthy(each))
                     .findFirst()
                     .orElseThrow();
             throw group.failure(
                     NO_DEAD_END, "the advice was followed, but the members are not healthy" + describe(group));
         }
+    }
+
+    private boolean becomesHealthy(int timeouts) {
+        acts = true;
+        startsMachines = true;
+        World world = swarm.world();
+        boolean isHealthy = world.run(
+                timeouts * swarm.timeout(), () -> world.groups().stream().allMatch(this::isHealthy));
         startsMachines = false;
         acts = false;
+        return isHealthy;
     }
 
     /** Follows the advice until the latest release is active in a group, and confirms that release if it is held. */
@@ -120,7 +171,7 @@ final class Operator {
         List<Replica> members = swarm.members(group);
         return group.leader().isPresent()
                 && group.isSettled()
-                && !differences.isRebuilding(group)
+                && !differences.isRepairing(group)
                 && !members.isEmpty()
                 && members.size() == group.members().size()
                 && members.stream().allMatch(this::isHealthy);
@@ -131,7 +182,7 @@ final class Operator {
         if (node == null || !node.health().isReady() || replica.machine.faults().hangsForGood()) {
             return false;
         }
-        return node.status().lastApplied() >= replica.group.commitIndex()
+        return (hasClients || node.status().lastApplied() >= replica.group.commitIndex())
                 && problemsOf(node).stream().allMatch(problem -> isHarmless(replica, problem));
     }
 
@@ -178,12 +229,12 @@ final class Operator {
             if (now.containsKey(Cause.REPLICAS_DIFFER)) {
                 swarm.verdicts.whileReplicasDiffer(replica.group);
             }
-            boolean needsBackup = now.containsKey(Risk.Kind.DAMAGE) && isBeyondRepair(replica);
+            boolean needsBackup = now.containsKey(Risk.Kind.DAMAGE) && damage.isBeyondRepair(replica);
             if (!swarm.hasFaults() && (needsBackup || DivergenceRepair.isOutvoted(node))) {
                 call(); // damage or a difference may be found long after its cause
             }
             if (!swarm.hasFaults()
-                    && now.getOrDefault(Cause.NOT_A_MEMBER, 0) >= ROUNDS_TO_REPAIR
+                    && now.getOrDefault(Cause.NOT_A_MEMBER, 0) >= ROUNDS_TO_LEAVE
                     && isStranded(replica, node)) {
                 replica.group.clean(replica.id()); // also if no feature has called the operator
             }
@@ -272,7 +323,7 @@ final class Operator {
             }
             case DAMAGE -> {
                 continueRolloutIfAdvised(replica, node);
-                repairDamage(replica, age);
+                damage.follow(replica, node, age);
             }
             case REPLICAS_DIFFER -> differences.follow(replica, node, age);
             case STATE_IN_DOUBT -> {
@@ -340,18 +391,6 @@ final class Operator {
         }
     }
 
-    private void repairDamage(Replica replica, int age) {
-        if (age >= ROUNDS_TO_REPAIR && isBeyondRepair(replica)) {
-            restoreFiles(replica);
-        }
-        replica.ofSnapshot.removeFilesSetAside();
-        replica.ofState.removeFilesSetAside();
-    }
-
-    private boolean isBeyondRepair(Replica replica) {
-        return replica.isCorrupt() && !hasIntactPeer(replica);
-    }
-
     private boolean hasIntactPeer(Replica replica) {
         return swarm.members(replica.group).stream()
                 .anyMatch(peer -> !peer.equals(replica)
@@ -375,19 +414,9 @@ final class Operator {
             if (replica.group.levels().application() < swarm.application.latest) {
                 versions.install(replica.id(), swarm.application.latest - 1);
             }
-        } else if (isBeyondRepair(replica)) {
-            restoreFiles(replica);
-        } else if (advice.contains("give this server empty directories") && !replica.group.empty(replica.id())) {
-            restoreFiles(replica);
+        } else {
+            damage.followStop(replica, advice);
         }
         swarm.world().start(replica.id());
-    }
-
-    /** Stands for the advice to restore a backup, which would end the history that the oracles check. */
-    private void restoreFiles(Replica replica) {
-        swarm.world().note("no other member can replace the corrupt files of " + replica + ", so the simulation does");
-        replica.ofSnapshot.replaced();
-        replica.ofState.replaced();
-        swarm.restart(replica.machine);
     }
 }

@@ -30,12 +30,12 @@ class PlainLedger<C extends Release.Command> implements TypedStateMachine<C, Str
 
     @Override
     public String query(String query) {
-        return ledger.answer(books);
+        return ledger.answer(query, books);
     }
 
     @Override
     public Optional<QueryCapture<String>> captureQuery(String query) {
-        return ledger.captureQuery(books);
+        return ledger.captureQuery(query, books);
     }
 
     @Override
@@ -56,6 +56,6 @@ class PlainLedger<C extends Release.Command> implements TypedStateMachine<C, Str
     @Override
     public void restore(InputStream source) throws IOException {
         source.skipNBytes(Long.BYTES);
-        books = ledger.became(Books.readFrom(new DataInputStream(source)));
+        books = ledger.restored(Books.readFrom(new DataInputStream(source)));
     }
 }

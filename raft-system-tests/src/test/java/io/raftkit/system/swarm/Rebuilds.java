@@ -58,7 +58,7 @@ final class Rebuilds extends Feature {
                         .anyMatch(any -> any.ofSnapshot.wasPresent()
                                 || any.ofState.wasPresent()
                                 || any.machine.faults().wasCorrupted());
-        if (isRight) {
+        if (swarm.exempts(Exemption.DISCARDED_STATE, isRight)) {
             swarm.operator.call();
         }
         return isRight;

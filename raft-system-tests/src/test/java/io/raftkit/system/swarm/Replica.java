@@ -48,6 +48,14 @@ final class Replica {
     @Nullable
     Snapshot corruptSnapshot;
 
+    /** Its latest snapshot before any corruption, which stands for a backup. */
+    DiskContents.@Nullable StoredSnapshot backup;
+
+    /** The first command since it last started, restored or was accepted, and the last wrong one since; 0 for none. */
+    private long firstResult;
+
+    long lastWrongResult;
+
     Replica(Group group, Machine machine, DiskContents disk) {
         this.group = group;
         this.machine = machine;
@@ -73,6 +81,26 @@ final class Replica {
     /** Whether its state is free of wrongly applied commands. */
     boolean isCorrect() {
         return books.error() == 0;
+    }
+
+    void applied(long index, boolean isWrong) {
+        firstResult = firstResult == 0 ? index : firstResult;
+        lastWrongResult = isWrong ? index : lastWrongResult;
+    }
+
+    void forgetResults() {
+        firstResult = 0;
+        lastWrongResult = 0;
+    }
+
+    /** Whether its node must have a checksum of the run with this entry. */
+    boolean hasWholeRunOf(long index) {
+        return firstResult > 0 && firstResult <= index - (index - 1) % Divergence.RUN;
+    }
+
+    void corrupt(Corruption files) {
+        backup = disk.snapshots().peekLast();
+        files.inject();
     }
 
     boolean isCorrupt() {

@@ -3,8 +3,10 @@ package io.raftkit.system.swarm;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** The hash of a group's state after each command. Each replica must continue from the state that the others had. */
 final class StateHistory {
@@ -12,6 +14,24 @@ final class StateHistory {
 
     /** For each replica that has had a wrong state, the last snapshot that it had received when that began. */
     private final Map<Replica, Long> wrong = new HashMap<>();
+
+    /** The commands that a replica has applied with the logic of a version that was not active. */
+    final NavigableSet<Long> withoutGuard = new TreeSet<>();
+
+    private boolean hasHadBadRelease;
+
+    void appliedWithoutGuard(long index) {
+        hasHadBadRelease = true;
+        withoutGuard.add(index);
+    }
+
+    boolean hasHadBadRelease() {
+        return hasHadBadRelease;
+    }
+
+    boolean wasWrong(Replica replica) {
+        return wrong.containsKey(replica);
+    }
 
     /** Whether any replica has had a wrong state. */
     boolean hasDiverged() {

@@ -83,6 +83,7 @@ public final class Swarm implements Extension {
         }
         random = new SplittableRandom(Hashing.of(seed, 0));
         operator = new Operator(this);
+        application.showsErrorOnce = new SplittableRandom(Hashing.of(seed, 1)).nextBoolean();
     }
 
     /** The simulation of standalone nodes with the features of a seed. */
@@ -149,6 +150,7 @@ public final class Swarm implements Extension {
             feature.check();
             operator.makeHealthy();
         }
+        operator.damage.restoreAdvisedBackup();
         verdicts.finish();
     }
 
@@ -237,6 +239,14 @@ public final class Swarm implements Extension {
     @Override
     public String describe() {
         return ", features " + features.keySet();
+    }
+
+    /** Counts this seed for an exemption if that applies, and returns whether it does. */
+    boolean exempts(Exemption exemption, boolean applies) {
+        if (applies) {
+            coverage.exempt(exemption, seed);
+        }
+        return applies;
     }
 
     boolean has(FeatureKind kind) {

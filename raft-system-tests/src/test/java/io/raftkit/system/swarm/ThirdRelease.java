@@ -1,6 +1,5 @@
 package io.raftkit.system.swarm;
 
-import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Risk;
 import io.raftkit.system.swarm.Application.Logic;
@@ -8,6 +7,7 @@ import io.raftkit.testkit.simulation.environment.Draw;
 import io.raftkit.testkit.simulation.environment.Machine;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /**
  * Once version 2 is active, a further release changes the logic, and perhaps the types too. It is rolled out in a healthy
@@ -15,10 +15,14 @@ import java.util.Set;
  */
 final class ThirdRelease extends Feature {
     private static final String KEEPS_HISTORY = "History Is Not Rewritten";
+    private static final String STOPS_ROLLOUT = "Unguarded Changes Stop the Rollout";
+    private static final int TIMEOUTS_PER_RESTART = 8;
 
     private final Logic logic = Draw.one(
             random, Logic.GUARDED, Logic.DELETES_OLD_GUARD, Logic.UNGUARDED, Logic.UNGUARDED, Logic.UNNUMBERED);
     private final boolean hasTraffic = random.nextBoolean();
+
+    private boolean hasStoppedWithAlarm;
 
     ThirdRelease(Swarm swarm) {
         super(swarm);
@@ -43,13 +47,9 @@ final class ThirdRelease extends Feature {
         }
         swarm.commit(group, 3);
         swarm.operator.makeHealthy();
-        boolean savesState = application.isOnDisk || swarm.world().config().snapshotEntries() < Long.MAX_VALUE;
-        boolean rulesApply = isCorrect(group)
-                && savesState
-                && group.levels().features() >= Levels.SHAPES
-                && !(swarm.has(FeatureKind.VARYING_RESULTS)
-                        && (application.isOnDisk || swarm.has(FeatureKind.TIMESTAMPED_CAPTURES)));
-
+        boolean wasCorrect = isCorrect(group);
+        long lastOldEntry = group.commitIndex();
+        swarm.historyOf(group).withoutGuard.clear();
         application.latest = 3;
         application.logic = logic;
         Replica first = anyOf(swarm.members(group)).orElseThrow();
@@ -58,15 +58,8 @@ final class ThirdRelease extends Feature {
         if (hasTraffic) {
             swarm.commit(group, 2);
         }
-        if (rulesApply && isProvablyWrong(first)) {
-            swarm.await(
-                    group,
-                    "Unguarded Changes Stop the Rollout",
-                    first + " is not outvoted",
-                    () -> first.node()
-                            .filter(node -> node.health().reason().contains("is outvoted"))
-                            .isPresent());
-            swarm.coverage.add(FeatureKind.THIRD_RELEASE);
+        if (wasCorrect && isProvablyWrong(first)) {
+            swarm.operator.whileAway(() -> requireStoppedRollout(first));
         }
         swarm.operator.makeHealthy();
         if (!isAtOnce && random.nextInt(3) == 0) {
@@ -75,9 +68,7 @@ final class ThirdRelease extends Feature {
         }
         finishRollout(group);
 
-        if (rulesApply && logic != Logic.UNNUMBERED && (logic != Logic.UNGUARDED || !hasTraffic)) {
-            requireHistory(group);
-        }
+        requireHistory(group, lastOldEntry);
         if (logic != Logic.DELETES_OLD_GUARD) {
             swarm.operator.versions.addMissingGuards();
         }
@@ -85,7 +76,41 @@ final class ThirdRelease extends Feature {
         Divergence.requireEqualStates(swarm);
     }
 
+    /** The version stays inactive even if the operator ignores the alarm, and upgrades the other members. */
+    private void requireStoppedRollout(Replica first) {
+        Group group = first.group;
+        BooleanSupplier isOutvoted =
+                () -> first.node().filter(DivergenceRepair::isOutvoted).isPresent();
+        swarm.await(
+                group,
+                STOPS_ROLLOUT,
+                first + " is not outvoted",
+                () -> isOutvoted.getAsBoolean() || hasSkippedTheTraffic(first));
+        swarm.coverage.add(FeatureKind.THIRD_RELEASE);
+        if (isOutvoted.getAsBoolean() && random.nextBoolean()) {
+            for (Machine machine : swarm.world().machines().all()) {
+                if (application.releaseOn(machine.id()) < 3) {
+                    deploy(machine, 3);
+                    swarm.pass(TIMEOUTS_PER_RESTART);
+                }
+            }
+            if (isOutvoted.getAsBoolean() && group.levels().application() == 3) {
+                throw group.failure(STOPS_ROLLOUT, "version 3 is active, although " + first + " is outvoted");
+            }
+        }
+    }
+
+    private static boolean hasSkippedTheTraffic(Replica upgraded) {
+        return upgraded.isCorrect()
+                && upgraded.node()
+                        .filter(node -> node.status().lastApplied() >= upgraded.group.commitIndex())
+                        .isPresent();
+    }
+
     private void deploy(Machine machine, int release) {
+        Group group = swarm.world().groups().get(0);
+        hasStoppedWithAlarm |=
+                group.node(machine.id()).filter(DataComparison::isReported).isPresent();
         swarm.world()
                 .note(machine.id() + " gets release " + release + " of " + application.logic
                         + (hasTraffic ? ", under traffic" : ""));
@@ -121,15 +146,20 @@ final class ThirdRelease extends Feature {
     }
 
     /** No member has replayed a command with the new logic, and neither does one that joins now. */
-    private void requireHistory(Group group) {
+    private void requireHistory(Group group, long lastOldEntry) {
         Replica emptied = anyOf(swarm.members(group)).orElseThrow();
-        if (isCorrect(group) && group.configuration().orElseThrow().voters().size() >= 3 && group.empty(emptied.id())) {
+        if (group.configuration().orElseThrow().voters().size() >= 3 && group.empty(emptied.id())) {
             swarm.operator.makeHealthy();
         }
-        if (!isCorrect(group) || application.logic != logic) {
+        boolean savesState = application.isOnDisk || swarm.world().config().snapshotEntries() < Long.MAX_VALUE;
+        Long rewritten = swarm.historyOf(group).withoutGuard.floor(lastOldEntry);
+        if (rewritten != null
+                && !swarm.exempts(Exemption.UNNUMBERED_RELEASE, logic == Logic.UNNUMBERED)
+                && !swarm.exempts(Exemption.REPLAY_WITHOUT_CHECKPOINT, !savesState || hasStoppedWithAlarm)) {
             throw group.failure(
                     KEEPS_HISTORY,
-                    "a member has applied an old command with new logic" + swarm.operator.describe(group));
+                    "a member has applied the old entry " + rewritten + " with new logic"
+                            + swarm.operator.describe(group));
         }
         swarm.coverage.add(FeatureKind.THIRD_RELEASE);
     }

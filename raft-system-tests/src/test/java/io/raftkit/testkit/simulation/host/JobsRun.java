@@ -11,6 +11,8 @@ import io.raftkit.model.Configuration;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
+import io.raftkit.system.swarm.Coverage;
+import io.raftkit.system.swarm.Exemption;
 import io.raftkit.testkit.simulation.cluster.SystemUnderTest;
 import io.raftkit.testkit.simulation.environment.Draw;
 import io.raftkit.testkit.simulation.fault.HardwareFaults;
@@ -59,6 +61,7 @@ final class JobsRun {
     private final Deployment deployment;
     private final GroupClients clients;
     private final JobPorts ports;
+    private final Runnable countPause;
     private final Set<NodeId> dead = new TreeSet<>();
     private final List<Event> events = new ArrayList<>();
 
@@ -70,7 +73,8 @@ final class JobsRun {
 
     private final Set<NodeId> filled = new TreeSet<>();
 
-    JobsRun(long seed, String replay) {
+    JobsRun(long seed, String replay, Coverage coverage) {
+        countPause = () -> coverage.exempt(Exemption.SATURATED_LINK, seed);
         random = new SplittableRandom(seed);
         HostPlan plan = withOutagesOnly(HostPlan.draw(random.split(), HOSTS, random.nextInt(2, 8)));
         deployment = new Deployment(
@@ -121,6 +125,7 @@ final class JobsRun {
         if (lagBefore > 0 && lag > lagBefore / 2) {
             deployment.note("bursts pause: the lag of new replicas went from " + lagBefore + " to " + lag);
             clients.allowBursts(false);
+            countPause.run();
         }
         deployment.later(TIMEOUTS_TO_HALVE_LAG * deployment.timeout(), () -> reduceLoadIfSaturated(lag));
     }

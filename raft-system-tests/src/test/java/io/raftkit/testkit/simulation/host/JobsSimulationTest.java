@@ -2,6 +2,7 @@ package io.raftkit.testkit.simulation.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkit.system.swarm.Coverage;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -21,13 +22,15 @@ class JobsSimulationTest {
     void jobsKeepEveryVoteAndEveryNeededReplicaWhileHostsDie() {
         long from = Long.getLong("raftkit.from", 0);
         long seeds = Long.getLong("raftkit.hostSeeds", SEEDS);
+        Coverage coverage = new Coverage();
 
         Map<JobsRun.Event, Long> events = LongStream.range(from, from + seeds)
                 .boxed()
-                .flatMap(seed -> prepare(seed).run().stream())
+                .flatMap(seed -> prepare(seed, coverage).run().stream())
                 .collect(Collectors.groupingBy(event -> event, TreeMap::new, Collectors.counting()));
 
         System.out.println(seeds + " seeds of jobs are clean: " + events);
+        System.out.print(coverage.exemptions());
         if (seeds >= SEEDS) {
             assertThat(events).containsKeys(JobsRun.Event.values());
         }
@@ -35,17 +38,18 @@ class JobsSimulationTest {
 
     @Test
     void theSameSeedGivesTheSameRun() {
-        JobsRun first = prepare(0);
-        JobsRun second = prepare(0);
+        JobsRun first = prepare(0, new Coverage());
+        JobsRun second = prepare(0, new Coverage());
 
         assertThat(first.run()).isEqualTo(second.run());
         assertThat(first.traceHash()).isEqualTo(second.traceHash());
     }
 
-    static JobsRun prepare(long seed) {
+    static JobsRun prepare(long seed, Coverage coverage) {
         return new JobsRun(
                 seed,
                 "mvn -pl raft-system-tests -am test -Dtest=JobsSimulationTest"
-                        + " -Dsurefire.failIfNoSpecifiedTests=false -Draftkit.hostSeeds=1 -Draftkit.from=" + seed);
+                        + " -Dsurefire.failIfNoSpecifiedTests=false -Draftkit.hostSeeds=1 -Draftkit.from=" + seed,
+                coverage);
     }
 }

@@ -1,6 +1,7 @@
 package io.raftkit.testkit.simulation.host;
 
 import io.raftkit.fixtures.FreshSeeds;
+import io.raftkit.system.swarm.Coverage;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -10,7 +11,11 @@ import org.junit.jupiter.api.Timeout;
 class Search {
     @Test
     void hostJobs() throws InterruptedException {
+        Coverage coverage = new Coverage();
         FreshSeeds.search(
-                "hostJobs", 8, seed -> JobsSimulationTest.prepare(seed).run());
+                "hostJobs",
+                8,
+                seed -> JobsSimulationTest.prepare(seed, coverage).run());
+        System.out.print(coverage.exemptions());
     }
 }

@@ -71,9 +71,9 @@ public final class HostRun {
                     .alternate(deployment.time(), deployment.plan().faultNanos(), deployment::calm);
         });
         deployment.run(deployment.plan().faultNanos());
-        deployment.perform(clients::stop);
         endFaults();
-        deployment.extension().afterFaults(() -> {});
+        deployment.extension().afterFaults(clients::stop);
+        deployment.perform(clients::stop);
         requireRecovery();
         for (int round = 0; round < QUIET_ROUNDS; round++) {
             deployment.run(random.nextLong(2, 8) * deployment.timeout());

@@ -329,13 +329,13 @@ final class LivenessPhase {
                 || reason.contains(" is rebuilding its state");
     }
 
-    /** Whether there is a leader, and no voter that is working and has kept its disk has a higher priority. */
+    /** Whether there is a leader, and no voter that is intact and fit to lead has a higher priority. */
     private boolean isPreferred() {
         int leads = members().member(leader().id()).map(Member::priority).orElse(-1);
         return hasLeader()
                 && intactMembers(members()).stream()
                         .filter(Member::isVoter)
-                        .allMatch(member -> member.priority() <= leads);
+                        .allMatch(member -> member.priority() <= leads || isUnfitToLead(cluster.node(member.id())));
     }
 
     /**

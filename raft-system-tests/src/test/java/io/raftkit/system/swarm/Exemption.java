@@ -1,0 +1,54 @@
+package io.raftkit.system.swarm;
+
+/**
+ * Each case in which a run passes although a replica is wrong, an alarm is false, or a promise is not checked. An
+ * exemption must stand for a limitation that the manual documents. {@link Coverage} counts the seeds that use it.
+ */
+public enum Exemption {
+    ALL_WRONG_BY_RELEASE(
+            "a release without its guard has made all members wrong alike",
+            "guides/VERSIONS.md#what-raftkit-cannot-detect"),
+    ALL_WRONG_BY_SPREAD(
+            "the correct states were lost, or overwritten by a member that was not outvoted yet",
+            "operations/OPERATIONS.md#what-cannot-be-noticed"),
+    WRONG_MAJORITY(
+            "a correct member is outvoted by a majority that was wrong before the first mismatch",
+            "operations/OPERATIONS.md#replicas-differ"),
+    UNSEEN_DIFFERENCE(
+            "states differ without an alarm, because no compared result has shown it",
+            "operations/OPERATIONS.md#what-cannot-be-noticed"),
+    UNDECIDABLE_ALARM(
+            "results vary, and the alarm stays because the equal states cannot be compared",
+            "operations/OPERATIONS.md#what-a-server-does-until-the-repair"),
+    DELAYED_ALARM(
+            "results vary, so the members compare rarely, and no prompt alarm is required",
+            "operations/OPERATIONS.md#what-a-server-does-until-the-repair"),
+    DISCARDED_STATE(
+            "after corruption, a member falls back to a state that a rebuild had discarded, and reports it",
+            "operations/OPERATIONS.md#what-a-server-does-until-the-repair"),
+    NO_INTACT_COPY(
+            "only a backup helps: it is restored on new servers, and the run continues with the files repaired",
+            "operations/STORAGE.md#damaged-snapshots-and-states"),
+    UNNUMBERED_RELEASE(
+            "a release changes the logic without a new version number, and replays old commands",
+            "guides/VERSIONS.md#what-raftkit-cannot-detect"),
+    REPLAY_WITHOUT_CHECKPOINT(
+            "a release without its guard replays old commands, on a member with an alarm or no snapshots",
+            "reference/SETTINGS.md#checkpoints"),
+    OUTRUN_TRANSFER(
+            "with a tiny transferLogBytes, new snapshots displace the one being sent, so the clients pause",
+            "guides/SNAPSHOTS.md#transfer-to-another-server"),
+    SATURATED_LINK(
+            "with tiny batches, the clients keep a replica from catching up, so they pause",
+            "guides/GROUPS.md#leaders-and-moves");
+
+    final String reason;
+
+    /** The section that documents the limitation, relative to {@code docs}. */
+    final String limitation;
+
+    Exemption(String reason, String limitation) {
+        this.reason = reason;
+        this.limitation = limitation;
+    }
+}
