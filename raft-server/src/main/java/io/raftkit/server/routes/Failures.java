@@ -15,6 +15,7 @@ import io.raftkit.error.ReadTimeoutException;
 import io.raftkit.error.ResultLostException;
 import io.raftkit.error.ResultTooLongException;
 import io.raftkit.error.StateMachineException;
+import io.raftkit.error.UndecidedException;
 import io.raftkit.error.UnreachableException;
 import io.raftkit.model.NodeId;
 import io.raftkit.server.http.HttpResponse;
@@ -143,7 +144,10 @@ public final class Failures {
     }
 
     private static String explanation(RaftException failure) {
-        String what = String.valueOf(failure.getMessage());
+        // The message of an UndecidedException refers to its handle, which an HTTP client does not get.
+        String what = failure instanceof UndecidedException
+                ? "the outcome is not known"
+                : String.valueOf(failure.getMessage());
         if (failure.retry() == Retry.AFTER_CHECKING) {
             return "no answer from the leader: " + what
                     + "; the write may or may not take effect, so read before repeating it, unless it is idempotent";

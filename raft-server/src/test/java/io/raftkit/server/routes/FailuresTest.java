@@ -7,6 +7,8 @@ import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.ResultLostException;
 import io.raftkit.error.ResultTooLongException;
 import io.raftkit.error.StateMachineException;
+import io.raftkit.error.UndecidedException;
+import io.raftkit.model.Bytes;
 import io.raftkit.server.http.HttpResponse;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -54,5 +56,16 @@ class FailuresTest {
                             .contains("see the server's log", "may or may not take effect")
                             .doesNotContain("secret", "IllegalStateException");
                 });
+    }
+
+    @Test
+    void anUndecidedWriteMentionsNoHandleBecauseTheClientHasNone() {
+        HttpResponse response = Failures.response(new UndecidedException("ask with the handle", Bytes.EMPTY));
+
+        assertThat(response.status()).isEqualTo(503);
+        assertThat(response.headers()).doesNotContainKey("Retry-After");
+        assertThat(response.body().toUtf8())
+                .contains("may or may not take effect")
+                .doesNotContain("handle");
     }
 }
