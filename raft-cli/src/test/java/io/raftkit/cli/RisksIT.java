@@ -103,9 +103,12 @@ class RisksIT {
     @ValueSource(booleans = {false, true})
     @DisabledOnOs(OS.WINDOWS)
     void aWarningOfTheStartStaysVisibleWithoutAnAlarm(boolean isHost) throws IOException {
-        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
-        Files.setPosixFilePermissions(
-                Files.createDirectory(directory.resolve("n1")), PosixFilePermissions.fromString("rwxr-xr-x"));
+        server(isHost).start().close();
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.toList()) {
+                Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
+            }
+        }
         try (RaftServer server = server(isHost).start()) {
             serving(server, isHost);
             awaitStatus(0, "chmod 700", "--json");

@@ -197,9 +197,12 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
             try {
                 requireOwner(path, owner, isAllowed);
                 directory.claim(owner);
-                if (PrivateFiles.isReadableByAll(path)) {
-                    directory.warn("every user of this host can read " + path + ": chmod 700 " + path);
-                }
+                STORES.stream()
+                        .sorted()
+                        .map(path::resolve)
+                        .filter(ServerDirectory::hasFileReadableByAll)
+                        .forEach(store ->
+                                directory.warn("every user of this host can read " + store + ": chmod 700 " + store));
                 return directory;
             } catch (IOException | RuntimeException e) {
                 directory.close();
@@ -215,6 +218,18 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
                             + " another directory with {directory}",
                     path,
                     ErrorText.of(e));
+        }
+    }
+
+    /** A directory's mode alone exposes no data, and a server often cannot change that of a volume's root. */
+    private static boolean hasFileReadableByAll(Path path) {
+        if (!PrivateFiles.isReadableByAll(path)) {
+            return false;
+        }
+        try (Stream<Path> content = Files.list(path)) {
+            return content.filter(each -> !Files.isSymbolicLink(each)).anyMatch(ServerDirectory::hasFileReadableByAll);
+        } catch (IOException notListable) {
+            return Files.isRegularFile(path);
         }
     }
 

@@ -2,17 +2,25 @@ package io.raftkit.server.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftkit.StateMachines;
+import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.Risk;
+import io.raftkit.spi.DurableFiles;
+import io.raftkit.spi.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -205,6 +213,31 @@ class ServerDirectoryTest {
     private List<String> names() throws IOException {
         try (Stream<Path> files = Files.list(root)) {
             return files.map(file -> String.valueOf(file.getFileName())).toList();
+        }
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void readableVolumeIsARiskOnlyIfAStoredFileIsReadableToo(@TempDir Path volume) throws IOException {
+        Path log = Files.createDirectory(volume.resolve("log")); // may be a volume of its own
+        Files.setPosixFilePermissions(volume, PosixFilePermissions.fromString("rwxrwxr-x"));
+        Files.setPosixFilePermissions(log, PosixFilePermissions.fromString("rwxrwxr-x"));
+        assumeTrue(PrivateFiles.isReadableByAll(volume), "the temporary directory is private");
+        assertThat(risksOf(volume)).isEmpty();
+
+        DurableFiles.write(log.resolve("segment"), Bytes.EMPTY);
+        assertThat(risksOf(volume)).isEmpty();
+
+        Files.setPosixFilePermissions(log.resolve("segment"), PosixFilePermissions.fromString("rw-r--r--"));
+        assertThat(risksOf(volume)).singleElement().asString().contains("chmod 700 " + log);
+
+        Files.setPosixFilePermissions(log, PosixFilePermissions.fromString("rwx------"));
+        assertThat(risksOf(volume)).isEmpty();
+    }
+
+    private static List<Risk> risksOf(Path path) {
+        try (ServerDirectory opened = ServerDirectory.open(path, NodeId.of("1"), false)) {
+            return opened.risks();
         }
     }
 }
