@@ -122,15 +122,16 @@ public record ClusterFile(Path path, List<ClusterNode> nodes, Set<NodeId> withou
     }
 
     /**
-     * A port that a node listens on. Hosts are compared by their resolved addresses, because a host may have several
-     * names.
+     * A port that a node listens on. Host names are compared as text: the stale DNS record of a replaced machine may
+     * hold the address that another node has now.
      *
-     * @param machine the resolved host of the node's Raft address; empty for loopback. Each machine has its own
+     * @param machine the host of the node's Raft address; empty for loopback. Each machine has its own
      *     loopback and wildcard addresses
      */
     private record Use(String name, HostPort address, String host, String machine) {
         static List<Use> allOf(ClusterNode node) {
-            String machine = Addresses.isLoopback(node.address()) ? "" : resolved(node.address());
+            InetAddress literal = literal(node.address());
+            String machine = literal != null && literal.isLoopbackAddress() ? "" : hostOf(node.address());
             Map<String, @Nullable HostPort> fields = new LinkedHashMap<>();
             fields.put("addr", node.address());
             fields.put("http", node.http());
@@ -138,14 +139,21 @@ public record ClusterFile(Path path, List<ClusterNode> nodes, Set<NodeId> withou
             List<Use> uses = new ArrayList<>();
             fields.forEach((field, address) -> {
                 if (address != null) {
-                    uses.add(new Use("\"" + field + "\" of node " + node.id(), address, resolved(address), machine));
+                    uses.add(new Use("\"" + field + "\" of node " + node.id(), address, hostOf(address), machine));
                 }
             });
             return uses;
         }
 
-        private static String resolved(HostPort address) {
-            InetAddress known = Addresses.resolve(address).getAddress();
+        /** The IP address, if it is known without a lookup. */
+        private static @Nullable InetAddress literal(HostPort address) {
+            return address.host().equalsIgnoreCase("localhost")
+                    ? InetAddress.getLoopbackAddress()
+                    : address.toSocketAddress().getAddress();
+        }
+
+        private static String hostOf(HostPort address) {
+            InetAddress known = literal(address);
             return known == null ? address.host().toLowerCase(Locale.ROOT) : known.getHostAddress();
         }
 
@@ -153,7 +161,7 @@ public record ClusterFile(Path path, List<ClusterNode> nodes, Set<NodeId> withou
             if (address.port() != other.address.port()) {
                 return false;
             }
-            if (Addresses.isEveryAddress(address) || Addresses.isEveryAddress(other.address)) {
+            if (!address.isReachable() || !other.address.isReachable()) { // a wildcard
                 return machine.equals(other.machine);
             }
             return host.equals(other.host) && (machine.equals(other.machine) || !Addresses.isLoopback(address));
