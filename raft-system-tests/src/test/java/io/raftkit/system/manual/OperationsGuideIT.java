@@ -46,7 +46,12 @@ class OperationsGuideIT {
     @Test
     void everyCommandForBackupAndRecoveryWorks() throws Exception {
         assertThat(run(afterTheStart(commands("RECOVERY.md", 11))))
-                .containsSubsequence("backup.raft is verified", "hello", "only member of the new cluster", "hello");
+                .containsSubsequence(
+                        "backup.raft is verified",
+                        "hello",
+                        "only member of the new cluster",
+                        "hello",
+                        "recovered.raft is verified");
         assertThat(directory.resolve("2.log")).content().containsOnlyOnce("was restored from a backup");
     }
 
