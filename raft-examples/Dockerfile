@@ -1,5 +1,5 @@
 # The example server and the command line. Build the jar first, in the root of the repository:
-#   mvn -q package -DskipTests && docker build -t raft-examples raft-examples
+#   mvn -q package -DskipTests && docker build -t raft-examples:1 raft-examples
 FROM eclipse-temurin:25-jre
 
 COPY raftkit raftkit-train target/raft-examples.jar /opt/raftkit/

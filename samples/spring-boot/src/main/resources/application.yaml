@@ -1,4 +1,13 @@
+management:
+  endpoints.web.exposure.include: health, metrics, raftkit
+  endpoint.health:
+    probes.enabled: true
+    show-details: always
+
+---
 # Start three instances: java -jar target/report-1.jar --instance=1, then 2 and 3.
+spring.config.activate.on-profile: "!kubernetes"
+
 raftkit:
   coordination:
     id: n${instance}
@@ -11,8 +20,12 @@ server:
   address: 127.0.0.1
   port: 808${instance}
 
-management:
-  endpoints.web.exposure.include: health, metrics, raftkit
-  endpoint.health:
-    probes.enabled: true
-    show-details: always
+---
+# The pods of report.yaml.
+spring.config.activate.on-profile: kubernetes
+
+raftkit:
+  coordination:
+    stateful-set: {service: report-peers, voters: 3} # port: 7000
+    directory: /data
+    plain-text: true # trusts all pods; otherwise set tls

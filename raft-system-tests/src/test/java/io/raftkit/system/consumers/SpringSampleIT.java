@@ -3,6 +3,7 @@ package io.raftkit.system.consumers;
 import static io.raftkit.system.consumers.SampleInstances.ALL;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.system.consumers.SampleInstances.Run;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,9 +17,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -122,6 +126,40 @@ class SpringSampleIT {
 
             assertThat(gaps(instances.runs())).allMatch(gap -> gap.compareTo(AT_LEAST.minus(UNTIL_FIRST_LINE)) >= 0);
             actuatorChangesTheClusterIfAllowed(instances);
+        }
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
+    void podsOfTheManifestPassTheirProbesAndFormACluster(@TempDir Path work) throws Exception {
+        String jar = "target/report-1.jar";
+        assertThat(SAMPLE.resolve("Dockerfile"))
+                .content()
+                .contains("COPY " + jar + " /opt/report.jar", "ENTRYPOINT [\"java\", \"-jar\", \"/opt/report.jar\"]");
+        try (Pods pods = new Pods(SAMPLE.resolve("report.yaml"), work)) {
+            assertThat(SAMPLE.resolve("src/main/resources/application.yaml"))
+                    .content()
+                    .contains("directory: " + pods.find("name: data, mountPath: (.*?)}"));
+            for (int pod : Pods.ALL) {
+                pods.start(
+                        pod,
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-jar",
+                        DIRECTORY.resolve(versions().get(1)).resolve(jar).toString(),
+                        pods.argument(),
+                        "--server.address=" + pods.address(pod),
+                        "--server.port=" + pods.httpPort,
+                        "--raftkit.coordination.stateful-set.port=" + pods.raftPort,
+                        "--raftkit.coordination.listen=" + pods.address(pod) + ":" + pods.raftPort,
+                        "--raftkit.coordination.directory=" + pods.mount(pod, "data"));
+            }
+            for (int pod : Pods.ALL) {
+                pods.awaitProbes(pod, "8080", "startup", "liveness", "readiness");
+                Eventually.holds(
+                        "pod " + pod + " to serve",
+                        () -> pods.get(pod, "/actuator/health/coordination").statusCode() == 200);
+                assertThat(pods.get(pod, "/actuator/health").body()).doesNotContain("risk.");
+            }
         }
     }
 
