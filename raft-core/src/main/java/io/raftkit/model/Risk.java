@@ -48,13 +48,7 @@ public record Risk(Kind kind, String description) {
         SETUP,
 
         /** Any other condition, or a kind that a newer server has reported and this version does not know. */
-        OTHER,
-
-        /**
-         * The files of the open log were deleted or replaced, so a restart loses this server's data. Accompanies a
-         * {@link #DAMAGE}, which describes the repair.
-         */
-        FILES_DELETED;
+        OTHER;
 
         /** Whether an operator should act. Only such a risk changes the exit code of {@code raftkit status}. */
         public boolean isAlarm() {

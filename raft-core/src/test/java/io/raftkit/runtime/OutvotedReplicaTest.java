@@ -398,6 +398,19 @@ class OutvotedReplicaTest {
         assertN3CanBeOutvoted();
     }
 
+    @Test
+    void equalStatesEndTheDecisionAlsoAfterItsReportHasEnded() throws IOException {
+        assumeTrue(!isOnDisk, "only states on the heap are hashed");
+        spoil("n3");
+        state("n3").restore(Bytes.utf8("ab").asInputStream());
+
+        cluster.get(cluster.node("n3").acceptState());
+        cluster.get(cluster.node("n3").acceptState());
+
+        assertAllHealthyWith("ab");
+        assertN3CanBeOutvoted();
+    }
+
     private void assertN3CanBeOutvoted() throws IOException {
         reachNextRun();
         spoil("n3");

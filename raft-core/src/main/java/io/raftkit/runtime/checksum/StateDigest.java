@@ -66,6 +66,7 @@ public record StateDigest(Kind kind, int parts, long size, long sum) {
                 capture.writeTo(bytes);
             }
         }
+        bytes.hasExponent = false; // initial states are only reported, and a survey judges those of nearly equal size
         StateDigest digest = bytes.digest(machines.size() + shapes);
         return isLater ? new StateDigest(Kind.LATER_CAPTURE, digest.parts, digest.size, digest.sum) : digest;
     }

@@ -197,7 +197,9 @@ final class StateSurvey {
             if (awaited.stream().allMatch(this::hasHashOf) || idleSteps > MAX_IDLE_STEPS) {
                 return end();
             }
-            index = Math.min(index, reachedSoon); // lower the target, since writes may have stopped before it
+            // Lower the target, since writes may have stopped before it. Raise it again if a write came first.
+            boolean isMissed = !isWorking && !hasHashOf(settings.self()) && checksums.lastApplied() > index;
+            index = isMissed ? reachedSoon : Math.min(index, reachedSoon);
         } else if (isReady && caughtUp.size() > 1 && !(isBackingOff() && asked.containsAll(caughtUp))) {
             begin(caughtUp, reachedSoon);
         }

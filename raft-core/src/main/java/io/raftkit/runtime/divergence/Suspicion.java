@@ -120,18 +120,19 @@ final class Suspicion {
 
     /**
      * Whether {@link #step} has work, now or after a pause. That includes a node that is outvoted (proven to differ),
-     * because states that turn out equal still clear it.
+     * because states that turn out equal still clear it. They also end an acceptance.
      */
     boolean isOpen() {
-        return condition.now().divergence() != null && settings.outvoting() != Outvoting.NEVER;
+        return (condition.now().divergence() != null || isAccepted()) && settings.outvoting() != Outvoting.NEVER;
     }
 
     /** The lowest log index at which a {@link StateSurvey} may compare the states; 0 if no survey is needed now. */
     long entryToSurvey() {
         Divergence open = condition.now().divergence();
-        return open != null && isOpen() && hasher.isSupported() && !isPaused()
-                ? open.difference().lastIndex()
-                : 0;
+        if (!isOpen() || !hasher.isSupported() || isPaused()) {
+            return 0;
+        }
+        return open == null ? condition.acceptedAt() : open.difference().lastIndex();
     }
 
     private boolean isPaused() {
@@ -146,7 +147,7 @@ final class Suspicion {
 
     void step() {
         Divergence open = condition.now().divergence();
-        if (open == null || !isOpen() || isPaused()) {
+        if (!isOpen() || isPaused()) {
             return;
         }
         if (isAccepted() && survey.areAllReplacedSince(condition.acceptedAt())) {
@@ -155,6 +156,9 @@ final class Suspicion {
         }
         if (isAccepted() && !hasher.isSupported()) {
             survey.ask();
+        }
+        if (open == null) {
+            return;
         }
         if (++steps % MAX_IDLE_STEPS == 0) {
             condition.retrySaving();
@@ -189,7 +193,9 @@ final class Suspicion {
         Divergence remaining = null;
         if (open != null
                 && (open.verdict() == Verdict.WRONG
-                        || (open.isOutvoted() && hasher.isRepeatable().orElse(false)))) {
+                        || (open.isOutvoted()
+                                && hasher.isSupported()
+                                && hasher.isRepeatable().orElse(true)))) {
             remaining = new Divergence(open.difference(), Verdict.UNDECIDED, List.of(), open.evidence());
         }
         condition.accept(checksums.lastApplied(), remaining);
@@ -202,8 +208,8 @@ final class Suspicion {
         return condition.acceptedAt() > 0;
     }
 
-    private void endAcceptance(Divergence open) {
-        if (survey.areAllReplacedSince(open.difference().firstIndex())) {
+    private void endAcceptance(@Nullable Divergence open) {
+        if (open != null && survey.areAllReplacedSince(open.difference().firstIndex())) {
             checksums.restored(checksums.lastApplied());
             clear("all other members were rebuilt or accepted");
         } else {
@@ -258,7 +264,13 @@ final class Suspicion {
 
     void surveyed(Evidence found) {
         Divergence open = condition.now().divergence();
-        if (open == null || entryToSurvey() == 0 || found.own().index() < entryToSurvey()) {
+        if (entryToSurvey() == 0 || found.own().index() < entryToSurvey()) {
+            return;
+        }
+        if (open == null) {
+            if (found.provesEqual()) {
+                condition.endAcceptance();
+            }
             return;
         }
         // A node that was proven to differ (outvoted) is not cleared merely because a second member has diverged in the

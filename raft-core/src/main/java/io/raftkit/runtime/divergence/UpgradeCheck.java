@@ -103,7 +103,7 @@ final class UpgradeCheck {
                 || active == null
                 || !rollout.hasCaughtUp()
                 || condition.now().isOutvoted()
-                || (condition.acceptedAt() > 0 && condition.now().divergence() != null)) {
+                || condition.acceptedAt() > 0) {
             return false;
         }
         List<NodeId> notUpgraded = peers.members().stream()

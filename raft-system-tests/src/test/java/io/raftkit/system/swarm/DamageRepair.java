@@ -38,7 +38,7 @@ final class DamageRepair {
     }
 
     private void restoreUnlessFirstRestart(Replica replica, String advice) {
-        if (!restarted.add(replica)) {
+        if (!swarm.hasFaults() && !restarted.add(replica)) {
             restarted.remove(replica);
             needsBackup(replica, advice);
         }

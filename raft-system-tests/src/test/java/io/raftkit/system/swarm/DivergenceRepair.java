@@ -10,6 +10,8 @@ final class DivergenceRepair {
     /** The members get so many rounds to decide by themselves, before the operator compares their data. */
     private static final int ROUNDS_UNTIL_COMPARED = 24;
 
+    private static final int LONGEST_BURST = 32;
+
     private final Swarm swarm;
 
     private final Map<Group, DataComparison> comparisons = new HashMap<>();
@@ -61,7 +63,11 @@ final class DivergenceRepair {
         }
         boolean isOutvoted = isOutvoted(node);
         if (!swarm.historyOf(replica.group).hasDiverged() && !Rebuilds.hasFallenBack(node)) {
-            if (swarm.hasFaults() || cannotBeDecided(replica.group) || lacksHashOfHungMember(replica.group, node)) {
+            boolean isCatchingUp = replica.group.commitIndex() - node.status().lastApplied() > LONGEST_BURST;
+            if (swarm.hasFaults()
+                    || isCatchingUp
+                    || cannotBeDecided(replica.group)
+                    || lacksHashOfHungMember(replica.group, node)) {
                 undecidableAt = swarm.time().now();
             }
             long decidableRounds = (swarm.time().now() - undecidableAt) / swarm.timeout();

@@ -69,10 +69,7 @@ public final class DeletionWatch implements RiskSource {
             String description = lost + " was deleted or replaced while its log is open, so a restart loses the data"
                     + " of this server. Keep it running, and run 'raftkit backup' now. If a majority is intact, then"
                     + " restart it with empty directories; otherwise stop the clients first, and restore that backup";
-            risks = List.of(
-                    new Risk(Risk.Kind.DAMAGE, description),
-                    new Risk(
-                            Risk.Kind.FILES_DELETED, "the log is not durable: stop no other server before the repair"));
+            risks = List.of(new Risk(Risk.Kind.DAMAGE, description));
             LOG.error("{}", description);
         }
         lostBefore = lost;
