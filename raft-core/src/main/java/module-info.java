@@ -46,6 +46,7 @@ module io.raftkit.core {
             io.raftkit.client,
             io.raftkit.coordination,
             io.raftkit.server,
+            io.raftkit.storage.mapdb,
             io.raftkit.transport.netty;
     exports io.raftkit.runtime.startup to
             io.raftkit.cli,

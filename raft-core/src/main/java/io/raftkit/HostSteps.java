@@ -17,6 +17,7 @@ import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Risk;
+import io.raftkit.phrases.Phrase;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -67,9 +68,8 @@ final class HostSteps extends LocalHost {
         }
         NodeStatus status = replica.node().monitor().status();
         NodeHealth health = replica.node().monitor().health();
-        List<Risk.Kind> risks =
-                replica.node().monitor().risks().stream().map(Risk::kind).toList();
-        boolean differs = risks.contains(Risk.Kind.REPLICAS_DIFFER);
+        List<Risk> risks = replica.node().monitor().risks();
+        boolean differs = risks.stream().anyMatch(risk -> risk.kind() == Risk.Kind.REPLICAS_DIFFER);
         return new ReplicaFacts(
                         group,
                         replica.node().incarnation(),
@@ -85,7 +85,7 @@ final class HostSteps extends LocalHost {
                 .withLog(
                         replica.node().monitor().lastTerm(),
                         replica.node().monitor().lastCommand(),
-                        risks.contains(Risk.Kind.FILES_DELETED));
+                        risks.stream().map(Risk::description).anyMatch(Phrase.FILES_DELETED::isIn));
     }
 
     @Override

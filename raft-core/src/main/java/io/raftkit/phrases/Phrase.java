@@ -40,7 +40,10 @@ public enum Phrase {
     /** In an HTTP error without a failure code: the request cannot be forwarded. */
     NO_ADDRESS("does not know the HTTP address"),
     /** Begins the HTTP answer for an unfinished snapshot, even with status 200. */
-    SNAPSHOT_UNDER_WAY("it is being written");
+    SNAPSHOT_UNDER_WAY("it is being written"),
+
+    /** In a risk of damage: a restart would lose the log. */
+    FILES_DELETED(" was deleted or replaced while its log is open");
 
     private final String text;
 

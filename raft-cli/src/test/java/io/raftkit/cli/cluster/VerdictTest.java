@@ -166,7 +166,15 @@ class VerdictTest {
 
     @Test
     void voterOnDeletedFilesCanStopButDoesNotCountForAnother() {
-        Verdict deleted = overHttp(voters("a", "b", "c"), Map.of("risks", List.of(Map.of("kind", "files_deleted"))));
+        Verdict deleted = overHttp(
+                voters("a", "b", "c"),
+                Map.of(
+                        "risks",
+                        List.of(Map.of(
+                                "kind",
+                                "damage",
+                                "description",
+                                "log/1.seg was deleted or replaced while its log is open"))));
         Verdict damaged = overHttp(voters("a", "b", "c"), Map.of("risks", List.of(Map.of("kind", "damage"))));
 
         assertThat(objection(deleted, "b", 0)).contains("in trouble: c");

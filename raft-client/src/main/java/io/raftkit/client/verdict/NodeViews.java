@@ -4,7 +4,7 @@ import io.raftkit.client.verdict.Report.State;
 import io.raftkit.deployment.ReplicaFacts;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.NodeId;
-import io.raftkit.model.Risk;
+import io.raftkit.phrases.Phrase;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -97,14 +97,14 @@ public record NodeViews(Map<String, Map<?, ?>> views) {
                 number(view, "applied"),
                 other -> connected.contains(other.value()),
                 text(view, "spare").equals("true"),
-                hasRisk(view, Risk.Kind.FILES_DELETED));
+                hasDeletedFiles(view));
     }
 
-    private static boolean hasRisk(Map<?, ?> view, Risk.Kind kind) {
+    private static boolean hasDeletedFiles(Map<?, ?> view) {
         return view.get("risks") instanceof List<?> risks
                 && risks.stream()
-                        .anyMatch(each -> each instanceof Map<?, ?> risk
-                                && text(risk, "kind").equals(kind.label()));
+                        .anyMatch(each ->
+                                each instanceof Map<?, ?> risk && Phrase.FILES_DELETED.isIn(text(risk, "description")));
     }
 
     /** The active application version. */

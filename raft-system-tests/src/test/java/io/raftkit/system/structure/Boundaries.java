@@ -66,7 +66,13 @@ public final class Boundaries {
             Map.entry("raft-coordination", Set.of("phrases.Phrase", "session.LeaderAwareLink")),
             Map.entry(
                     "raft-storage-mapdb",
-                    Set.of("damage.*", "libraries.Library", "store.IdleMark", "store.SharedDisk", "store.SharedStore")),
+                    Set.of(
+                            "damage.*",
+                            "libraries.Library",
+                            "phrases.Phrase",
+                            "store.IdleMark",
+                            "store.SharedDisk",
+                            "store.SharedStore")),
             Map.entry("raft-storage-rocksdb", Set.of("damage.*")),
             Map.entry("raft-snapshot", Set.of("backup.*", "damage.*", "libraries.Library", "typed.state.MapKind")),
             Map.entry(

@@ -32,7 +32,8 @@ class PhraseTest {
                         "NEEDS_HTTPS=this port uses TLS: call it with https://",
                         "GROUP_NEEDED=on a host of groups",
                         "NO_ADDRESS=does not know the HTTP address",
-                        "SNAPSHOT_UNDER_WAY=it is being written");
+                        "SNAPSHOT_UNDER_WAY=it is being written",
+                        "FILES_DELETED= was deleted or replaced while its log is open");
     }
 
     @Test

@@ -70,7 +70,7 @@ final class Tidiness {
         complainAbout(text, TOO_WIDE, "wider than " + COLUMNS + " columns");
         complainAbout(text, UNFINISHED, "unfinished code or a disabled test");
         for (JavaText.Method method : java.methods()) {
-            if (method.length() > METHOD_LINES) {
+            if (method.length() > METHOD_LINES && !file.endsWith("module-info.java")) { // it has no methods
                 complain(method.line(), "a method of " + method.length() + " lines; at most " + METHOD_LINES);
             }
         }

@@ -14,9 +14,8 @@ import java.util.stream.Stream;
  * that seeds have used. Thread-safe.
  */
 public final class Coverage {
-    /** These need a server of another release, a real transport, or real files. */
-    private static final Set<Enum<?>> NOT_SIMULATED =
-            Set.of(NodeHealth.Cause.OTHER, Risk.Kind.CREDENTIALS, Risk.Kind.FILES_DELETED);
+    /** These need a server of another release, or a real transport. */
+    private static final Set<Enum<?>> NOT_SIMULATED = Set.of(NodeHealth.Cause.OTHER, Risk.Kind.CREDENTIALS);
 
     /** The simulated log of a standalone node fails on a full disk. */
     private static final Set<Enum<?>> HOSTS_ONLY = Set.of(NodeHealth.Cause.LOG_DISK_FULL);

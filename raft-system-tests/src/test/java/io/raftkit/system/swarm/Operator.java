@@ -332,7 +332,7 @@ final class Operator {
             }
             case UPGRADE_STUCK -> versions.continueRollout(replica.group);
             // Machines that are down are started anyway, and the others end by themselves or are no alarms.
-            case VOTER_GONE, OTHER_CLUSTER, VERSION_HELD, SETUP, CREDENTIALS, FILES_DELETED, OTHER -> {}
+            case VOTER_GONE, OTHER_CLUSTER, VERSION_HELD, SETUP, CREDENTIALS, OTHER -> {}
         }
     }
 

@@ -1,6 +1,7 @@
 package io.raftkit.storage.mapdb.segment;
 
 import io.raftkit.model.Risk;
+import io.raftkit.phrases.Phrase;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.storage.mapdb.files.Ownership;
 import java.io.IOException;
@@ -66,7 +67,7 @@ public final class DeletionWatch implements RiskSource {
         if (lost == null) {
             risks = List.of();
         } else if (lost.equals(lostBefore) && risks.isEmpty()) {
-            String description = lost + " was deleted or replaced while its log is open, so a restart loses the data"
+            String description = lost.toString() + Phrase.FILES_DELETED + ", so a restart loses the data"
                     + " of this server. Keep it running, and run 'raftkit backup' now. If a majority is intact, then"
                     + " restart it with empty directories; otherwise stop the clients first, and restore that backup";
             risks = List.of(new Risk(Risk.Kind.DAMAGE, description));
