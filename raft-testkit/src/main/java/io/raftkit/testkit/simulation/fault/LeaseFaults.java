@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Provokes elections while a leader's lease lasts. That takes several faults in a certain order within one lease, which
  * independent faults almost never achieve. Each episode ends with the leader isolated, so that it misses the election.
  *
- * <p>An episode comes between a calm period and the other faults, which would mostly end the lease too early.
+ * <p>An episode comes between a calm period and the other faults, which would mostly end the lease too early. It
+ * displaces some of them, so only two of five seeds have episodes.
  */
 public final class LeaseFaults implements Observer {
     private static final int TIMEOUTS_PER_EPISODE = 3;
@@ -72,7 +73,8 @@ public final class LeaseFaults implements Observer {
         List<SimulatedNode> followers = cluster.nodes().stream()
                 .filter(node -> node.isUp() && !node.isLeading() && members.isVoter(node.id()))
                 .toList();
-        if (members.leaseMillis() == 0 || followers.size() < 2) {
+        boolean hasEpisodes = Math.floorMod(cluster.seed(), 5) >= 3;
+        if (!hasEpisodes || members.leaseMillis() == 0 || followers.size() < 2) {
             return null;
         }
         return random.nextBoolean() ? new LateTransfer(leader) : new RestartedVoters(leader.id(), followers);
