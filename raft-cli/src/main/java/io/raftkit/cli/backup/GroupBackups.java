@@ -83,7 +83,7 @@ final class GroupBackups {
             Optional<String> doubt = lost.doubt(deployment.survey());
             if (doubt.isPresent()) {
                 throw new IOException((vanished > 0 ? saved : total + " groups are saved in " + directory) + ", but "
-                        + doubt.get() + caveat);
+                        + doubt.get() + caveat + (vanished > 0 ? "" : ". Another backup needs a new directory"));
             }
             cluster.done(saved + ", " + bytes + " bytes of state" + caveat
                     + deployment.note().map(note -> ". " + note).orElse(""));

@@ -173,7 +173,10 @@ public final class MemberCommand {
                 cluster.acceptState(named);
             }
         }
-        in.done(isForAll ? "the states of all members count as right" : "the state of node " + id + " counts as right");
+        in.done(
+                isForAll
+                        ? "the states of all members count as right, and their reports have ended without a comparison"
+                        : "the state of node " + id + " counts as right: now rebuild any member whose data differs");
         return 0;
     }
 

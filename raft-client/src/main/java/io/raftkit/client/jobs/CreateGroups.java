@@ -125,7 +125,7 @@ public record CreateGroups(List<GroupId> names, int replicas) implements Goal {
                     name,
                     "fewer than " + replicas
                             + " hosts have room, are ready and may bootstrap: add hosts, free their disks,"
-                            + " or raise maxGroups");
+                            + " raise maxGroups (hostMaxGroups on a server), or restart hosts without neverBootstrap");
         } else {
             planner.checkZones(name, ids(members), plan);
             plan.add(creation(name, members, ids(members)));

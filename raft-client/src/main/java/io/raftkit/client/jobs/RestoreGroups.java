@@ -187,8 +187,11 @@ public record RestoreGroups(
             named.grow(begun, further, wanted(name, survey), plan);
         } else if (!voters.isEmpty()) {
             NodeId first = voters.get(0);
-            String action = "restore on " + Plan.names(voters) + ", without the writes after "
-                    + Instant.ofEpochMilli(backup(name).metadata().timestamp());
+            long time = backup(name).metadata().timestamp();
+            String action = "restore on " + Plan.names(voters)
+                    + (time == 0
+                            ? ", as before its first command"
+                            : ", without the writes after " + Instant.ofEpochMilli(time));
             Task task =
                     Task.of(name, action, hosts -> upload.apply(name, first)).withTarget(first);
             ClusterId parent = backup(name).metadata().configuration().clusterId();

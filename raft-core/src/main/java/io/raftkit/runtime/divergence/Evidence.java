@@ -154,7 +154,7 @@ record Evidence(NodeId self, Configuration members, Map<NodeId, HashReport> repo
                 + (copies.isEmpty()
                         ? ""
                         : "; " + Mismatch.list(copies)
-                                + " got a peer's snapshot or was accepted, and cannot confirm it")
+                                + " got a peer's snapshot or an acceptance, and cannot confirm a state")
                 + (absent.isEmpty() ? "" : "; no hash came from " + Mismatch.list(absent));
     }
 }
