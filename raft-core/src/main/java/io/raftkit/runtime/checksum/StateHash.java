@@ -119,9 +119,13 @@ public record StateHash(long index, long strict, StateDigest unordered, long jso
         }
     }
 
-    /** Whether the two states are proven equal. */
+    /**
+     * Whether the two states are proven equal. If a wrapper adds bytes to a declared state whose fields are reordered,
+     * the order of its bytes cannot count either.
+     */
     public boolean matches(StateHash other) {
-        return strict != NONE && (strict == other.strict || whole == other.whole);
+        boolean isReordered = json != other.json && hasSameDeclaredStates(other) && unordered.equals(other.unordered);
+        return strict != NONE && (strict == other.strict || whole == other.whole || isReordered);
     }
 
     /** Whether the declared states are proven equal. */

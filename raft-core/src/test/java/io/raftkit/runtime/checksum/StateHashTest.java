@@ -115,6 +115,18 @@ class StateHashTest {
         assertThat(one.build(7, 0).matches(other.build(7, 0))).isFalse();
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, true", "2, false"})
+    void aReorderedStateInAWrapperIsEqualUnlessTheWrappersDataDiffers(String prefix, boolean isEqual)
+            throws IOException {
+        StateHash.Builder one = capturing("1{\"sold\":3,\"revenue\":1.5}");
+        StateHash.Builder other = capturing(prefix + "{\"revenue\":1.5,\"sold\":3}");
+        one.addDeclared(value(new Sales(3, 1.5)));
+        other.addDeclared(value(new Swapped(1.5, 3)));
+
+        assertThat(one.build(7, 0).matches(other.build(7, 0))).isEqualTo(isEqual);
+    }
+
     @Test
     void theJsonOfAReleasedMemberProvesOnlyADifferenceInContent() throws IOException {
         StateHash theirs = released("{\"sold\":3,\"revenue\":1.5}", "locks");
