@@ -371,6 +371,9 @@ class OutvotedReplicaTest {
         reachNextRun();
         restart("n3");
         reachNextRun();
+        cluster.get(cluster.leader().administration().transferLeadership(NodeId.of("n3")));
+        cluster.pass(SECONDS);
+        assertThat(cluster.leaderId()).isEqualTo("n3");
         for (String id : List.of("n1", "n2")) {
             assertThat(health("n3").isReady()).isTrue();
             assertThat(health("n3").reason()).contains("'raftkit member rebuild ID --from n3'");

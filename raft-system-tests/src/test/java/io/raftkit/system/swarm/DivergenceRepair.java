@@ -15,6 +15,7 @@ final class DivergenceRepair {
     private final Swarm swarm;
 
     private final Map<Group, DataComparison> comparisons = new HashMap<>();
+    private final Map<Group, Long> copiedBefore = new HashMap<>();
 
     /** When faults or incomparable states have last kept an alarm from ending. */
     private long undecidableAt;
@@ -52,6 +53,17 @@ final class DivergenceRepair {
                         .anyMatch(member -> node.health().reason().contains("no hash came from " + member.id()));
     }
 
+    /** A member that lags, or skips entries by a snapshot, cannot hash its state at the same entry as the others. */
+    private boolean isAnyCatchingUp(Group group) {
+        long copied = swarm.members(group).stream()
+                .mapToLong(member -> member.copiedAt)
+                .sum();
+        return !Long.valueOf(copied).equals(copiedBefore.put(group, copied))
+                || swarm.members(group).stream()
+                        .flatMap(member -> member.node().stream())
+                        .anyMatch(node -> node.status().lastApplied() < group.commitIndex() - LONGEST_BURST);
+    }
+
     static boolean isOutvoted(RaftNode node) {
         return node.health().reason().contains("is outvoted");
     }
@@ -63,9 +75,8 @@ final class DivergenceRepair {
         }
         boolean isOutvoted = isOutvoted(node);
         if (!swarm.historyOf(replica.group).hasDiverged() && !Rebuilds.hasFallenBack(node)) {
-            boolean isCatchingUp = replica.group.commitIndex() - node.status().lastApplied() > LONGEST_BURST;
             if (swarm.hasFaults()
-                    || isCatchingUp
+                    || isAnyCatchingUp(replica.group)
                     || cannotBeDecided(replica.group)
                     || lacksHashOfHungMember(replica.group, node)) {
                 undecidableAt = swarm.time().now();

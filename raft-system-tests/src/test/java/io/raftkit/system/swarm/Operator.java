@@ -1,6 +1,7 @@
 package io.raftkit.system.swarm;
 
 import io.raftkit.RaftNode;
+import io.raftkit.model.Levels;
 import io.raftkit.model.NodeHealth.Cause;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftConfig;
@@ -159,6 +160,9 @@ final class Operator {
     /** Follows the advice until the latest release is active in a group, and confirms that release if it is held. */
     void awaitActivation(Group group) {
         int latest = swarm.application.latest;
+        if (swarm.has(FeatureKind.HELD_VERSIONS) && group.levels().features() < Levels.SHAPES) {
+            swarm.members(group).forEach(member -> swarm.restart(member.machine)); // without newestFeatures, as advised
+        }
         acts = true;
         swarm.await(group, NO_DEAD_END, "version " + latest + " does not become active", () -> {
             group.leader().ifPresent(leader -> versions.confirm(group, leader));

@@ -59,10 +59,14 @@ final class PromisedAlarm {
                 requireLastingDecision();
             }
         });
-        boolean hasCorrectState = swarm.members(group).stream().anyMatch(Replica::isCorrect);
+        List<Replica> correct =
+                swarm.members(group).stream().filter(Replica::isCorrect).toList();
+        long repairedFrom = group.commitIndex();
         swarm.operator.differences.compareData(group);
         swarm.operator.makeHealthy();
         Divergence.requireEqualStates(swarm);
+        // The operator rebuilds no correct member, but a wrong leader's snapshot can overwrite it: ALL_WRONG_BY_SPREAD.
+        boolean hasCorrectState = correct.stream().anyMatch(member -> member.copiedAt < repairedFrom);
         if (hasCorrectState && !swarm.members(group).stream().allMatch(Replica::isCorrect)) {
             throw group.failure(
                     Operator.NO_HARMFUL_ADVICE,
