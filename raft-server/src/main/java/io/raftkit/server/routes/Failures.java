@@ -144,10 +144,10 @@ public final class Failures {
     }
 
     private static String explanation(RaftException failure) {
-        // The message of an UndecidedException refers to its handle, which an HTTP client does not get.
-        String what = failure instanceof UndecidedException
-                ? "the outcome is not known"
-                : String.valueOf(failure.getMessage());
+        String what = String.valueOf(failure.getMessage());
+        if (failure instanceof UndecidedException) {
+            what = what.split(": ", 2)[0]; // its advice refers to a handle, which an HTTP client does not get
+        }
         if (failure.retry() == Retry.AFTER_CHECKING) {
             return "no answer from the leader: " + what
                     + "; the write may or may not take effect, so read before repeating it, unless it is idempotent";

@@ -60,7 +60,8 @@ class FailuresTest {
 
     @Test
     void anUndecidedWriteMentionsNoHandleBecauseTheClientHasNone() {
-        HttpResponse response = Failures.response(new UndecidedException("ask with the handle", Bytes.EMPTY));
+        HttpResponse response = Failures.response(new UndecidedException(
+                "the outcome is not known after 1 s: ask for it with the handle of this exception", Bytes.EMPTY));
 
         assertThat(response.status()).isEqualTo(503);
         assertThat(response.headers()).doesNotContainKey("Retry-After");

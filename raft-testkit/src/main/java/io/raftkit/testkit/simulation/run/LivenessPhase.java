@@ -341,11 +341,10 @@ final class LivenessPhase {
     /**
      * Checks that no working member moves to a later term while no fault occurs. Not even a removed node or a node that
      * has lost its data may cause that. A leader that turns unfit meanwhile must transfer its leadership, so the check
-     * then begins again with its successor. So it does if an operator restarts the leader.
+     * then begins again with its successor.
      */
     private void leadershipStaysStable() {
         SimulatedNode leader = leader();
-        Optional<RaftNode> process = leader.raft();
         boolean wasUnfit = isUnfitToLead(leader);
         boolean[] isUnfit = {false};
         long term = leader.status().map(NodeStatus::term).orElse(0L);
@@ -357,11 +356,7 @@ final class LivenessPhase {
             });
             statuses().stream().filter(each -> each.term() > term).forEach(each -> campaigning[0] = each.id());
         }
-        if (campaigning[0] != null && !isUnfit[0]) { // a suspect hands over before it reports its difference
-            isUnfit[0] = run(WAITS_TO_ELECT, () -> isUnfitToLead(leader));
-        }
-        if (campaigning[0] != null
-                && ((!wasUnfit && isUnfit[0]) || !leader.raft().equals(process))) {
+        if (campaigning[0] != null && !wasUnfit && isUnfit[0]) {
             waitFor(WAITS_TO_ELECT, "a successor of the unfit leader", this::hasLeader);
             leadershipStaysStable();
         } else if (campaigning[0] != null) {
