@@ -17,6 +17,8 @@ final class DivergenceRepair {
     private final Map<Group, DataComparison> comparisons = new HashMap<>();
     private final Map<Group, Long> copiedBefore = new HashMap<>();
 
+    long steps;
+
     /** When faults or incomparable states have last kept an alarm from ending. */
     private long undecidableAt;
 
@@ -89,6 +91,7 @@ final class DivergenceRepair {
                     () -> "all states are equal, but " + replica + (isOutvoted ? " is outvoted: " : " reports ")
                             + node.risks() + swarm.operator.describe(replica.group));
         } else if (swarm.operator.versions.addMissingGuards()) {
+            steps++;
             swarm.operator.call();
         } else if (isOutvoted || age >= ROUNDS_UNTIL_COMPARED) {
             if (isOutvoted && !swarm.historyOf(replica.group).wasWrong(replica) && !Rebuilds.hasFallenBack(node)) {
@@ -108,6 +111,7 @@ final class DivergenceRepair {
     /** Continues the repair of a group, once in each election timeout. */
     void round(Group group) {
         DataComparison open = comparisons.get(group);
+        steps += open == null ? 0 : 1;
         if (open != null && !open.step()) {
             comparisons.remove(group);
         }

@@ -139,6 +139,11 @@ public final class Swarm implements Extension {
     }
 
     @Override
+    public long repairSteps() {
+        return operator.differences.steps;
+    }
+
+    @Override
     public void finish() {
         if (world instanceof ClusterWorld standalone) { // the liveness phase may have left a minority broken
             standalone.cluster.network().repairLinks();

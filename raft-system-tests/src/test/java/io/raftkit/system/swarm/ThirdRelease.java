@@ -53,7 +53,10 @@ final class ThirdRelease extends Feature {
         application.latest = 3;
         application.logic = logic;
         Replica first = anyOf(swarm.members(group)).orElseThrow();
-        boolean isAtOnce = logic == Logic.DELETES_OLD_GUARD && random.nextBoolean(); // no peer then has a state to give
+        // No peer then has a state to give, so VERSIONS.md requires a saved state for the removal of a command.
+        boolean isAtOnce = logic == Logic.DELETES_OLD_GUARD
+                && random.nextBoolean()
+                && (savesState() || application.third.equals(application.second));
         (isAtOnce ? swarm.world().machines().all() : List.of(first.machine)).forEach(machine -> deploy(machine, 3));
         if (hasTraffic) {
             swarm.commit(group, 2);
@@ -151,17 +154,20 @@ final class ThirdRelease extends Feature {
         if (group.configuration().orElseThrow().voters().size() >= 3 && group.empty(emptied.id())) {
             swarm.operator.makeHealthy();
         }
-        boolean savesState = application.isOnDisk || swarm.world().config().snapshotEntries() < Long.MAX_VALUE;
         Long rewritten = swarm.historyOf(group).withoutGuard.floor(lastOldEntry);
         if (rewritten != null
                 && !swarm.exempts(Exemption.UNNUMBERED_RELEASE, logic == Logic.UNNUMBERED)
-                && !swarm.exempts(Exemption.REPLAY_WITHOUT_CHECKPOINT, !savesState || hasStoppedWithAlarm)) {
+                && !swarm.exempts(Exemption.REPLAY_WITHOUT_CHECKPOINT, !savesState() || hasStoppedWithAlarm)) {
             throw group.failure(
                     KEEPS_HISTORY,
                     "a member has applied the old entry " + rewritten + " with new logic"
                             + swarm.operator.describe(group));
         }
         swarm.coverage.add(FeatureKind.THIRD_RELEASE);
+    }
+
+    private boolean savesState() {
+        return application.isOnDisk || swarm.world().config().snapshotEntries() < Long.MAX_VALUE;
     }
 
     private boolean isCorrect(Group group) {

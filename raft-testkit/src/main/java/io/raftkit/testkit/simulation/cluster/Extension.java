@@ -37,6 +37,11 @@ public interface Extension {
      */
     default void afterFaults(Runnable stopClients) {}
 
+    /** How many steps an operator has taken to repair replicas that differ. They may move the leadership. */
+    default long repairSteps() {
+        return 0;
+    }
+
     /** Called after all other checks have passed. The extension may let the simulation run on. */
     default void finish() {}
 

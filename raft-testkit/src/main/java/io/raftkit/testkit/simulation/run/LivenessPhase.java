@@ -341,10 +341,11 @@ final class LivenessPhase {
     /**
      * Checks that no working member moves to a later term while no fault occurs. Not even a removed node or a node that
      * has lost its data may cause that. A leader that turns unfit meanwhile must transfer its leadership, so the check
-     * then begins again with its successor.
+     * then begins again with its successor. It also does so if an operator has repaired members meanwhile.
      */
     private void leadershipStaysStable() {
         SimulatedNode leader = leader();
+        long repairs = cluster.extension().repairSteps();
         boolean wasUnfit = isUnfitToLead(leader);
         boolean[] isUnfit = {false};
         long term = leader.status().map(NodeStatus::term).orElse(0L);
@@ -356,7 +357,8 @@ final class LivenessPhase {
             });
             statuses().stream().filter(each -> each.term() > term).forEach(each -> campaigning[0] = each.id());
         }
-        if (campaigning[0] != null && !wasUnfit && isUnfit[0]) {
+        if (campaigning[0] != null
+                && ((!wasUnfit && isUnfit[0]) || cluster.extension().repairSteps() > repairs)) {
             waitFor(WAITS_TO_ELECT, "a successor of the unfit leader", this::hasLeader);
             leadershipStaysStable();
         } else if (campaigning[0] != null) {
