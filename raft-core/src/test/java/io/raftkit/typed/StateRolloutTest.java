@@ -7,11 +7,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.raftkit.RaftNode;
 import io.raftkit.RaftNodeBuilder;
+import io.raftkit.consensus.Message;
 import io.raftkit.fixtures.Holder;
 import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
+import io.raftkit.model.Suffrage;
 import io.raftkit.shapes.DescribedState;
 import io.raftkit.shapes.SnapshotScope;
 import io.raftkit.spi.NodeListener;
@@ -22,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AutoClose;
@@ -139,6 +143,35 @@ class StateRolloutTest {
         ids.forEach(id -> assertState(id, new Sum(2)));
         assertThat(cluster.leader().status().configuration().levels().application())
                 .isEqualTo(2);
+    }
+
+    /** Otherwise, a member that needs a snapshot could never declare the schemas for which the snapshot waits. */
+    @Test
+    void snapshotsHaveANewFieldOnceItsVersionIsActiveEvenIfAMemberHasNotDeclaredIt() {
+        begin(SUM);
+        AtomicBoolean isMute = new AtomicBoolean();
+        settings = builder -> builder.transport(
+                cluster.losing("n4", message -> isMute.get() && message instanceof Message.ForwardProposals));
+        Member late = start("n4", countingFrom(2), 2)
+                .status()
+                .configuration()
+                .member(NodeId.of("n4"))
+                .orElseThrow();
+        isMute.set(true); // its removal deletes its declaration, and it cannot repeat that
+        cluster.get(cluster.leader().administration().changeMembers(members -> members.without(late.id())));
+        cluster.get(
+                cluster.leader().administration().changeMembers(members -> members.with(late.with(Suffrage.OBSERVER))));
+        settings = builder -> builder;
+        for (String id : ids) {
+            restart(id, countingFrom(2), 2);
+        }
+        propose();
+        assertThat(cluster.node("n1").risks().toString()).contains("waits for the members [n4]");
+
+        cluster.get(cluster.node("n1").snapshot());
+
+        restart("n1", countingFrom(2), 2);
+        assertState("n1", new Counted(2, 1));
     }
 
     @Test

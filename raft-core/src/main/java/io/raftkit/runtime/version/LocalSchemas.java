@@ -246,6 +246,17 @@ public final class LocalSchemas {
     }
 
     /**
+     * Like {@link #scope}, for a new snapshot. Once this node's version is active, the schemas of an earlier one limit
+     * nothing: the member whose declaration would replace them may need this snapshot to catch up.
+     */
+    public SnapshotScope scopeToWrite(Levels levels, @Nullable Declaration inForce) {
+        boolean isOutdated = inForce != null
+                && inForce.version() < levels.application()
+                && declaration.version() == levels.application();
+        return scope(levels, isOutdated ? declaration : inForce);
+    }
+
+    /**
      * The {@link SnapshotScope} of a snapshot at whose last entry {@code levels} and the schemas of {@code inForce} are
      * active.
      */
