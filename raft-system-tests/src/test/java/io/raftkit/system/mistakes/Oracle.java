@@ -236,7 +236,7 @@ final class Oracle {
         return !strangers.isEmpty() && (server.names(Risk.Kind.OTHER_CLUSTER) || !hasTie);
     }
 
-    /** Each case must be in the list of OPERATIONS.md. */
+    /** Each case must be listed in LIMITATIONS.md. */
     private boolean cannotBeNoticed(Server server) {
         return hasBegunUnseen(server) || server.mayHaveForgottenDifference();
     }

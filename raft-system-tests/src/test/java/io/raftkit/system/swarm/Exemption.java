@@ -10,13 +10,13 @@ public enum Exemption {
             "guides/VERSIONS.md#what-raftkit-cannot-detect"),
     ALL_WRONG_BY_SPREAD(
             "the correct states were lost, or overwritten by a member that was not outvoted yet",
-            "operations/OPERATIONS.md#what-cannot-be-noticed"),
+            "reference/LIMITATIONS.md#bugs-in-a-state-machine"),
     WRONG_MAJORITY(
             "a correct member is outvoted by a majority that was wrong before the first mismatch",
             "operations/OPERATIONS.md#replicas-differ"),
     UNSEEN_DIFFERENCE(
             "states differ without an alarm, because no compared result has shown it",
-            "operations/OPERATIONS.md#what-cannot-be-noticed"),
+            "reference/LIMITATIONS.md#bugs-in-a-state-machine"),
     UNDECIDABLE_ALARM(
             "results vary, and the alarm stays because the equal states cannot be compared",
             "operations/OPERATIONS.md#what-a-server-does-until-the-repair"),
