@@ -19,6 +19,10 @@ import java.util.concurrent.CompletableFuture;
  * <p>The command is applied at most once, however often it is proposed or passed to {@link Session#ask}. A prepared
  * command that is never used has no effect and delays no other command.
  *
+ * <p>A handle is valid while its session lives, so pass {@code Session.open} a timeout that covers your restart, at
+ * most an hour. A prepared command that is applied by {@code ask} is not ordered with the session's other commands, so
+ * ask for one handle at a time.
+ *
  * @param <R> the type of the result
  */
 public interface PreparedCommand<R> {

@@ -57,6 +57,8 @@ public interface RaftAccess {
      *
      * <p>With several {@link StateMachines}, this method returns the events of the first state machine. For the others,
      * see {@link #machine}.
+     *
+     * <p>A server has no events from before a snapshot that it has restored.
      */
     CompletableFuture<List<Published>> events(long index);
 

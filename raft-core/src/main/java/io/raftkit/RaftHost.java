@@ -329,6 +329,14 @@ public final class RaftHost implements AutoCloseable {
      * {@code OutcomeUnknownException} if the group makes no progress; and {@code NodeStoppedException}. The leader then
      * completes the move or undoes it. Call this again to continue, also after a restart.
      *
+     * <p>The move also succeeds if this host dies, provided that the other members form a majority. A target refuses a
+     * group that uses a later version than the target runs. After a failed move, the target deletes its replica. If all
+     * members have moved elsewhere before that, run {@code raftkit host clean} for the target.
+     *
+     * <p>The target becomes a voter only once it keeps up with the leader. The move continues while the target's lag
+     * shrinks. If the group writes so fast that the lag reaches no new minimum for 30 election timeouts, reduce the
+     * load and repeat the move.
+     *
      * @throws IllegalArgumentException if the target is this host
      */
     public CompletableFuture<Void> move(GroupId group, Endpoint target) {

@@ -134,6 +134,10 @@ public final class RaftHostBuilder {
      * The limit is soft: no write is refused, and no snapshot is taken that is larger than the log space it frees.
      * {@link RaftHost#risks} reports a log that stays above the limit. Requires a log that implements
      * {@link SharedLog#entryBytes()}.
+     *
+     * <p>A compacted log keeps a quarter of their entries, so a host that was down is more likely to need snapshots. A
+     * group is exempt while it is stopped, is sending a snapshot, or has a state on the heap that is larger than its
+     * log. If the limit is exceeded for 30 s, the host reports a {@code setup} risk; raise the limit for large states.
      */
     public RaftHostBuilder maxLogBytes(long value) {
         if (value < 1 << 20) {

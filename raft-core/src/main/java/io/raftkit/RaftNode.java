@@ -54,6 +54,9 @@ import org.jspecify.annotations.Nullable;
  * applies commands, so a dependent stage must not block: {@code get} and {@code join} on a future of this node throw
  * {@link IllegalStateException} there. Commands and membership changes cannot be withdrawn: {@code cancel} returns
  * false, and fails their future with {@code OutcomeUnknownException}.
+ *
+ * <p>A callback that blocks delays the node's results and queries, but not elections or replication. After one election
+ * timeout, the node logs the thread's stack trace and, if it is the leader, transfers its leadership.
  */
 public final class RaftNode implements RaftAccess, AutoCloseable {
     private final NodeRuntime runtime;
@@ -208,6 +211,9 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
     /**
      * Waits and fails like a linearizable query, but does not ask the state machine (diss. 6.4). The future completes
      * with the index that this node has applied, which includes every write acknowledged before.
+     *
+     * <p>Your own thread can then read the state directly, provided that this is thread-safe, as with an immutable map
+     * in a {@code volatile} field.
      */
     public CompletableFuture<Long> readIndex() {
         return RequestFuture.map(IndexedAnswer.withIndex(requests.readIndex()), Applied::index);

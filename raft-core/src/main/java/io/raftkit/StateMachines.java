@@ -89,6 +89,10 @@ import java.util.Set;
  * prefix, and the node logs a warning. State machines after the first are notified of ended sessions as soon as one of
  * them has had a command, even before their application version. When level 2 is activated, state machines whose
  * version is not active return to their initial state; a wrapper needs {@code wrappedStateMachines} for that.
+ *
+ * <p><b>To roll back</b> the release that added a state machine, leave the state machine out. If that release's
+ * application version is already active, keep declaring the version. When you add the state machine again, replace a
+ * member that has missed more than 16 MiB of its commands, and rebuild a member that was outvoted.
  */
 public final class StateMachines implements StateMachine {
     private final MachinePrefix first;

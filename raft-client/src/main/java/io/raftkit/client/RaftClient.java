@@ -50,6 +50,14 @@ import java.util.stream.Stream;
  * <p>Disaster recovery creates a new cluster, so a client of the old cluster closes itself: immediately if all its
  * servers refuse it, otherwise when no server of the old cluster has answered for {@code requestTimeout} (clamped to
  * between 2 and 10 s).
+ *
+ * <p>A request for {@code events} switches servers within 7 s. A query that a live server is executing stays at that
+ * server. The client does not retry a query that timed out there or was refused because of overload.
+ *
+ * <p>Indirect waits in a callback are not detected and deadlock: waiting through {@code allOf}, or two clients waiting
+ * for each other. Cancelling a query or {@code events} also ends the request in the server.
+ *
+ * <p>If all servers refuse a token, queries and {@code Session.open} fail, while the commands of an open session wait.
  */
 public final class RaftClient implements RaftAccess, AutoCloseable {
     private final Connections connections;
@@ -72,6 +80,19 @@ public final class RaftClient implements RaftAccess, AutoCloseable {
     /**
      * Like {@link #connect(ClientOptions, List)}, but node ids are optional. An address without an id may reach a
      * different server on each connection, as a load balancer or a Kubernetes Service does.
+     *
+     * <p>Use round robin or random balancing. Least-connections balancing sends every attempt to the server with the
+     * fewest connections, such as a new host. The client then reaches only that server, and those of its peers whose
+     * own addresses it can dial. The groups of other hosts are unreachable, and missing from lists.
+     *
+     * <p>If the reachable hosts neither have a group nor announce other hosts, the client cannot tell whether the group
+     * exists. Requests for it then fail with {@code UnreachableException} instead of {@code InvalidRequestException}.
+     * While at least one server responds, the client backs off from 2 s to 32 s between attempts to find a missing
+     * server.
+     *
+     * <p>Without a node id, the client sends its token to any server that has a trusted TLS certificate. If the
+     * client's own certificate would also be valid as a server certificate, the server's certificate must contain the
+     * host name that the client connects to.
      *
      * @param servers {@code id=host:port} or {@code host:port}; one string may list several, separated by commas
      */

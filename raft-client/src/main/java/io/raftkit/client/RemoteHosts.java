@@ -188,6 +188,15 @@ public final class RemoteHosts {
      * {@linkplain io.raftkit.RaftHostBuilder#groups set up}. Call it for each member. Succeeds if the replica exists
      * with these members, and fails if the host finds a group of this name on a host that is not a member.
      *
+     * <p>Before it creates a replica, a host asks the others whether the name is taken. It authenticates with the
+     * caller's token, and the other hosts' client ports must trust its certificate. The check cannot detect a
+     * simultaneous creation, or a group on a host that refuses the request or does not answer within 5 s.
+     *
+     * <p>This method and {@code PUT /groups/NAME} only create the replicas. The command line waits until a new group
+     * serves, and keeps the replicas after a timeout. If a member's server has the setting {@code neverBootstrap}, the
+     * command creates nothing. It cannot foresee a call of {@code GroupBuilder.neverBootstrap}, or the setting on a
+     * host of 0.5.0 or earlier.
+     *
      * @param members the initial members of the group, with their Raft addresses
      */
     public CompletableFuture<Void> create(NodeId host, GroupId group, Collection<Endpoint> members) {

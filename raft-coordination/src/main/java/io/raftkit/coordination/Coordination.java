@@ -55,6 +55,11 @@ import org.slf4j.LoggerFactory;
  * applied in the order of its calls, but see {@link ReplicatedMap#replace(String, Object, Object)}.
  * Futures complete, and map listeners run, on the thread that delivers answers:
  * there, a blocking method throws {@link IllegalStateException}, and so do {@code get} and {@code join}.
+ *
+ * <p>A session holds or waits for at most 100,000 locks, and a cluster has at most 100,000 leases. Every process
+ * receives an event for each release and each change of a map. Plan for this traffic if you have hundreds of processes.
+ * While it holds or waits for locks, a process also checks which locks it holds three times per session timeout. Leader
+ * tasks and callbacks of {@code lost()} may block.
  */
 public final class Coordination implements AutoCloseable {
     private static final Duration DEFAULT_SESSION_TIMEOUT = Duration.ofSeconds(10);
@@ -224,7 +229,12 @@ public final class Coordination implements AutoCloseable {
         return new FencedLock(this, "semaphore/" + Messages.checkName(name), permits, "");
     }
 
-    /** A lock that readers share, or one writer holds. Needs feature level 2. */
+    /**
+     * A lock that readers share, or one writer holds. Needs feature level 2.
+     *
+     * <p>Requests are granted in order, so a reader waits behind a waiting writer, and a holder can neither upgrade nor
+     * downgrade.
+     */
     public FencedReadWriteLock readWriteLock(String name) {
         return new FencedReadWriteLock(this, "read-write/" + Messages.checkName(name));
     }

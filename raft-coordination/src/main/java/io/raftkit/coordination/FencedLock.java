@@ -151,7 +151,11 @@ public final class FencedLock {
         return coordination.await("tryAcquire()", this::tryAcquireAsync);
     }
 
-    /** This lock as a reentrant {@link java.util.concurrent.locks.Lock}, which belongs to a thread. */
+    /**
+     * This lock as a reentrant {@link java.util.concurrent.locks.Lock}, which belongs to a thread.
+     *
+     * <p>Its {@code unlock()} throws {@code LockLostException} if the lock was lost.
+     */
     public ReentrantFencedLock asLock() {
         return new ReentrantFencedLock(coordination, this, name, side);
     }

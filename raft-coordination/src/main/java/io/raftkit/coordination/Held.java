@@ -17,6 +17,17 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Close it also after a loss, when the work under it has stopped. After a revocation, the next holder waits for that
  * {@code close}: up to the session timeout, and at most ten seconds unless a {@link Candidacy} holds it.
+ *
+ * <p>Other processes get the lock:
+ *
+ * <ul>
+ *   <li>at once, if the holder closes the lock or its {@code Coordination}
+ *   <li>not at all, if the holder pauses for up to a third of the session timeout
+ *   <li>after the session timeout and up to a second more, if the holder is killed, stalls or is cut off
+ *   <li>after an election and a whole session timeout, if the holder is killed and was the Raft leader
+ *   <li>within two session timeouts plus the holder's time to stop, if the holder renews its session but cannot read
+ *       the state, as on a node with a full disk
+ * </ul>
  */
 public final class Held implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Held.class);

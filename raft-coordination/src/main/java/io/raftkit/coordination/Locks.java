@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * coordination.locks().list().forEach(System.out::println);
  * coordination.locks().revoke("leadership/scheduler", Duration.ofSeconds(30));
  * }</pre>
+ *
+ * <p>Names begin with their kind: {@code lock/}, {@code semaphore/}, {@code leadership/}, {@code read-write/} or
+ * {@code lease/}.
  */
 public final class Locks {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);

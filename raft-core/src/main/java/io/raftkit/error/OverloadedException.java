@@ -19,7 +19,15 @@ public final class OverloadedException extends RaftException {
         this.isBacklog = isBacklog;
     }
 
-    /** Whether the state machine has seconds of work waiting, so that a prompt retry only prolongs the overload. */
+    /**
+     * Whether the state machine has seconds of work waiting, so that a prompt retry only prolongs the overload.
+     *
+     * <p>A node estimates how long its backlog will take. It refuses new queries if the queued ones need more than
+     * three quarters of {@code requestTimeout}, and new commands if the queued ones need more than half.
+     *
+     * <p>Session renewals are exempt from this limit, but they also wait behind the backlog. If they are delayed for
+     * more than half the session timeout, even by a single slow query, the session's owner can lose its locks.
+     */
     public boolean isBacklog() {
         return isBacklog;
     }

@@ -85,6 +85,8 @@ public interface BlockingLog extends AutoCloseable {
      * {@link NoSpaceException} it also calls {@link DiskListener#full}, so that the node stops accepting commands while
      * there is still space for terms and votes.
      *
+     * <p>Without this method and {@link #runsShort}, the node learns of a full disk only when a write finds no space.
+     *
      * @return whether there is more to do
      */
     default boolean preallocate() throws IOException {
@@ -103,6 +105,9 @@ public interface BlockingLog extends AutoCloseable {
     /**
      * The free space of the log's disk, for {@link DiskListener#usable}; by default, empty for unknown. An exception
      * counts as 0, and does not fail the log.
+     *
+     * <p>If the free space is unknown, the node keeps a shorter log, and takes more snapshots of a large state. With a
+     * state on disk, a full log may stay full until you free space.
      */
     default OptionalLong usableBytes() throws IOException {
         return OptionalLong.empty();

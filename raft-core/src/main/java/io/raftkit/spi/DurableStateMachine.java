@@ -94,6 +94,12 @@ public interface DurableStateMachine extends StateMachine {
      * After a crash before that commit, the state must be either the previous state, or empty with an empty position;
      * the node then restores the snapshot again. If the snapshot store is not {@linkplain SnapshotStore#isDurable
      * durable}, the snapshot is gone, so the node can start only if the previous state was kept.
+     *
+     * <p>To restore a state that is larger than the heap, remove the stored log position first and commit in pieces.
+     * When you open a state without a position, clear it.
+     *
+     * <p>While a node restores a snapshot, it needs disk space for both the old and the new state, answers no reads,
+     * and leaves leadership to other members.
      */
     @Override
     void restore(InputStream source) throws IOException;

@@ -19,6 +19,15 @@ import java.util.OptionalInt;
  *
  * <p>The node finds the delegate's schemas, {@link RiskSource}, {@link Verifiable} and {@link StateRows} through {@link
  * #wrappedStateMachines}, so the wrapper need not implement those interfaces.
+ *
+ * <p>A wrapper that implements only the required methods of {@code StateMachine} disables schema checks, timers and the
+ * other optional methods. From its first start, the node reports a {@code SETUP} risk that names the wrapper and the
+ * methods that the inner state machine needs. To omit a method on purpose, override it. This check finds an inner state
+ * machine that the wrapper holds in a field. It cannot look into a collection, a lambda, a proxy, or a package that
+ * your module does not open.
+ *
+ * <p>If a wrapper did not delegate {@code sessionEnded} before, delegating it changes how the log is applied. In an
+ * existing cluster, guard the new call with an application version.
  */
 public abstract class ForwardingStateMachine implements StateMachine, AutoCloseable {
     private final StateMachine delegate;

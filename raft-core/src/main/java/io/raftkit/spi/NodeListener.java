@@ -69,6 +69,9 @@ public interface NodeListener {
      * On the leader: a member has restarted with an empty disk. It neither votes nor acknowledges entries until it is
      * re-added as a learner with {@code now}, the {@link Incarnation} of its new storage. The leader does that a minute
      * after it last heard from the former incarnation, if {@link Admission} allows it.
+     *
+     * <p>To re-add the member at once, call
+     * {@code changeMembers(old -> old.with(old.member(id).orElseThrow().with(now).with(Suffrage.LEARNER)))}.
      */
     default void memberLostData(NodeId member, Incarnation now) {}
 

@@ -43,6 +43,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only the names of the files are kept, without directories. A name has up to 200 ASCII letters, digits, dots,
  * hyphens and underscores, does not end with a dot, and is not that of a Windows device. Not thread-safe.
+ *
+ * <p>Linked files are neither compressed nor throttled. Linking needs feature level 2 and a single file system, and is
+ * not used on Windows. Never write to a linked file.
  */
 public final class StateFiles {
     /** "RAFTFIL" in ASCII, then one byte for the format version. */

@@ -81,6 +81,12 @@ public interface StateMachine extends TimerSource<Bytes> {
      *
      * <p>A wrapper should delegate this call. Otherwise {@link #query} answers all queries.
      *
+     * <p>On RocksDB, return {@code state().captureQuery(..)}; on MapDB, copy the rows. Do not use {@code freeze()},
+     * which lacks the latest writes.
+     *
+     * <p>A node or group computes at most four such queries at a time. A host computes at most four for each of its
+     * {@code threads}. Further queries wait, and are refused after a quarter of {@code requestTimeout}.
+     *
      * @return empty, as by default, to let {@link #query} answer
      */
     default Optional<QueryCapture<Bytes>> captureQuery(Bytes query) {
@@ -115,6 +121,11 @@ public interface StateMachine extends TimerSource<Bytes> {
      * these parts, see {@code RaftConfig.compareReplicas}. Leave out what may legitimately differ, such as the text of
      * a refusal, and keep what says that the command was refused. Called after each {@link #apply}, so it must be
      * cheap. A wrapper should delegate this call.
+     *
+     * <p>After a mismatch, the members compare their states. RaftKit can compare declared states that have the same
+     * schema. It can also compare hand-written snapshots if equal states produce equal bytes, so write in a fixed order
+     * and omit the current date. It cannot compare states on disk. If your states cannot be compared, also raise
+     * {@code applicationVersion} whenever a release changes results or events, to avoid false alarms.
      */
     default Bytes comparedPart(Bytes command, Bytes result) {
         return result;

@@ -55,6 +55,8 @@ import org.jspecify.annotations.Nullable;
  * {@code context.applicationVersion()}. On the module path, open the package of your records to
  * {@code io.raftkit.core}.
  *
+ * <p>Keys may be records, and neither their length nor the state's nesting is limited.
+ *
  * @param <S> the type of the state
  */
 public abstract class DeclaredStateMachine<C, Q, R, S> implements TypedStateMachine<C, Q, R> {

@@ -88,6 +88,31 @@ import java.lang.reflect.Type;
  * <p>Commands that were appended below feature level 2 are read by your mapper as it is, or by a default mapper if you
  * passed none. The default mapper refuses nested sealed interfaces, {@code Bytes}, {@code java.time} and optionals,
  * iterates sets by hash code, and accepts 1,000 levels of nesting.
+ *
+ * <h2>Checks and schemas</h2>
+ *
+ * <p>In a state machine on bytes, call {@link #check} from the state machine's {@code check}. Map keys must be valid
+ * Unicode. In snapshots, any string can be a key from feature level 3 on. If a command would lose the value of a field,
+ * {@code propose} throws {@code IllegalArgumentException}, and a node answers such JSON with
+ * {@code InvalidRequestException}. To fix the class, annotate the field with {@code @JsonProperty}, without a name.
+ * This adds a JSON field, and leaves the meaning of committed commands unchanged.
+ *
+ * <p>The schema consists of the names and types in the JSON: you can reorder fields, and move or rename classes whose
+ * names are not written. You can widen {@code int} to {@code long} or {@code double}, {@code long} to
+ * {@code BigDecimal}, {@code T} to {@code Optional<T>}, an enum to {@code String}, and {@code Set} to {@code List}. A
+ * primitive with {@code @Since} must stay a primitive. RaftKit cannot inspect some parts of a value, so there it
+ * detects neither a schema change nor a fraction sent for an integer. These parts are fields of type {@code Object},
+ * and anything with a custom deserializer, {@code @JsonValue}, {@code @JsonFormat}, {@code @JsonAnySetter},
+ * {@code @JsonUnwrapped}, {@code defaultImpl} or case-insensitive names.
+ *
+ * <h2>Kotlin</h2>
+ *
+ * <p>Without {@code jackson-module-kotlin}, a data class needs {@code @JvmRecord} or a default for every property; in
+ * the second case, a property such as {@code isBlocked} also needs {@code @field:JsonProperty}. Avoid a plain
+ * {@code object}: Jackson may decode it as a second instance, which matches {@code is Reset ->} but not
+ * {@code Reset ->}. A node refuses such a command if the state machine's own class uses only the second form. The check
+ * cannot see a {@code when} in another class. If that {@code when} throws, the nodes stop until you change the
+ * {@code object} to a {@code data object}.
  */
 public final class JsonCodec<T> implements Codec<T> {
     // This class must load, and its callers must compile, with only one Jackson version on the class path. So it only

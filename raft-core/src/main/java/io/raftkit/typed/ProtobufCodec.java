@@ -34,6 +34,10 @@ import java.util.Objects;
  * <p>Any other unknown field is dropped only if an earlier version of the application has checked the command. A
  * message with a {@code oneof} that is not set is refused if it has an unknown or reserved field, which may be a
  * removed kind of command. An unknown enum value is always refused.
+ *
+ * <p>The schema identifies fields by number, so you can rename anything, and widen {@code int32}, {@code uint32} and
+ * {@code sint32} to 64 bits. A node refuses to start if a field has an incompatible type or another number, or if two
+ * existing fields move into one {@code oneof}.
  */
 public final class ProtobufCodec<T extends Message> implements Codec<T> {
     /** The maximum nesting depth. It must not change, because all nodes must accept the same commands. */

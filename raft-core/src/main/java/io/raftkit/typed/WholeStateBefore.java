@@ -19,6 +19,10 @@ import java.lang.annotation.Target;
  * {@code context.applicationVersion()} has reached the version. Keep the annotation, which old backups need.
  *
  * <p>It applies to one field of the outermost record. That field must not be a record itself.
+ *
+ * <p>Without the annotation, a node refuses to start. Without {@code applicationVersion(2)}, it starts, but the version
+ * never becomes 2, and you cannot roll back once all members run the new build. Set the version, and restart them one
+ * by one.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -66,6 +66,9 @@ public final class RaftServerBuilder {
     /**
      * Takes the initial members and their addresses from a JSON file: {@code {"n1": {"id": "n1", "addr": "host1:7000",
      * "clients": "host1:7100", "http": ":8000"}, ...}}.
+     *
+     * <p>A numeric id without {@code http} gets port 8000 + id on loopback. If a connected server advertises another
+     * HTTP address, the others use that instead of this default.
      */
     public RaftServerBuilder clusterFile(Path file) {
         return with(Settings.CLUSTER_FILE, file);
@@ -107,6 +110,10 @@ public final class RaftServerBuilder {
      * {@code lost+found}, empty directories {@code log}, {@code state} and {@code snapshots}, and the files of your own
      * stores. It may also be the directory of a node that was built without a server, with {@code log} and
      * {@code snapshots}.
+     *
+     * <p>Properties files and environment files do not remove quotes or expand {@code ~} and {@code ${HOME}}. A path
+     * that contains these is probably a mistake, so a server refuses to create such a directory. It still opens one
+     * that exists.
      */
     public RaftServerBuilder directory(Path value) {
         return with(Settings.DIRECTORY, value);
@@ -123,6 +130,8 @@ public final class RaftServerBuilder {
     /**
      * Records the application's name in the data directory. A server with a different name, or without one, then
      * refuses to open the directory. If no name is set, the server identifies the application by its Java packages.
+     *
+     * <p>A restore does not check the name.
      */
     public RaftServerBuilder applicationName(String name) {
         return parsed(Settings.APPLICATION_NAME, name);

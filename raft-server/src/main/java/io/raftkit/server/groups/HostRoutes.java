@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * The routes of a server that hosts groups, in front of those of the application. docs/guides/SERVER.md lists them.
+ * The routes of a server that hosts groups, in front of those of the application. docs/reference/HTTP.md lists them.
  *
  * <ul>
  *   <li>{@code /status}, {@code /groups} and {@code /ui/hosts} are {@link HostDocuments};

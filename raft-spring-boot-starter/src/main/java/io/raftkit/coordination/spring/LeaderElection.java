@@ -12,6 +12,10 @@ import org.springframework.context.SmartLifecycle;
  * The property {@code raftkit.coordination.leadership} creates one election; declare further elections as beans.
  *
  * <p>The two events alternate, on the thread of the candidacy: see {@link Leadership.Listener}.
+ *
+ * <p>If the leader's process stalls, {@code LeaderElection.isLeader()} turns false before another instance can lead,
+ * while {@code Lost} may come later. After a revocation, the next leader waits for the synchronous listeners of
+ * {@code Lost}, up to the session timeout.
  */
 public final class LeaderElection implements SmartLifecycle {
     /**

@@ -147,7 +147,34 @@ public final class MapDbState implements AutoCloseable {
      * a read on another thread during one.
      *
      * <p>{@code prefixSubMap} works with keys of {@code Serializer.STRING}, and of {@code BYTE_ARRAY} if the prefix
-     * ends in a byte below {@code 0xFF}. STATE_ON_DISK.md lists the few methods that differ from {@code TreeMap}.
+     * ends in a byte below {@code 0xFF}.
+     *
+     * <p>Take the last entries with {@code lastEntry}, {@code pollLastEntry} or one iterator: each new descending
+     * iterator reads all leaves that were emptied since the last commit. {@code size()} counts the entries one by one,
+     * unless you create the map with {@code counterEnable()}. Each write touches a whole page. In a sorted map, give
+     * keys that change together a common prefix.
+     *
+     * <p>Values are read as copies, so {@code remove(key, value)} and {@code replace(key, expected, value)} need
+     * {@code equals} in the value or its serializer. Delta serializers are refused for sorted values, and
+     * {@code NOSIZE} ones for keys.
+     *
+     * <p>Like {@code ConcurrentSkipListMap}, the maps refuse null, and a view refuses to replace a key outside its
+     * range. The following MapDB bugs are not corrected, because commands in existing logs may depend on them:
+     *
+     * <ul>
+     *   <li>{@code higher..} of a view returns null for a key below the view, as does {@code lower..} if the view
+     *       descends. Pass a key inside the view.
+     *   <li>{@code comparator()} of a descending view returns the ascending order. Use its {@code reversed()}.
+     *   <li>Reversing a descending view with one bound throws {@code NullPointerException}. Use the ascending view.
+     *   <li>{@code putIfAbsentBoolean} of a sorted map, and {@code entrySet().add}, return false if they have added the
+     *       entry. Use {@code putIfAbsent}.
+     *   <li>{@code hashCode} and {@code toString} of maps and entries are not as {@code Map} specifies. Use a copy.
+     *   <li>{@code containsValue} with an array compares the content only in views. Use a loop.
+     *   <li>{@code prefixSubMap} with an array that ends in the highest element may include a shorter key. Use
+     *       {@code subMap}.
+     *   <li>{@code STRING_ASCII} keeps only the low byte of each character, unless it serializes whole sorted keys. Use
+     *       {@code STRING}.
+     * </ul>
      */
     public <K, V> BTreeMap<K, V> map(String name, GroupSerializer<K> keys, GroupSerializer<V> values) {
         return maps.sorted(name, keys, values, store);
@@ -162,6 +189,9 @@ public final class MapDbState implements AutoCloseable {
      * this method rehashes all its entries, which must then fit on the heap.
      *
      * <p>Do not add or remove keys inside {@code forEach}: use an iterator.
+     *
+     * <p>If this method warns at startup that the keys' {@code hashCode()} has changed, commands may have missed keys,
+     * so give that server empty directories.
      */
     public <K, V> HTreeMap<K, V> hashMap(String name, Serializer<K> keys, Serializer<V> values) {
         return maps.hashed(name, keys, values);

@@ -12,7 +12,7 @@ import org.mapdb.BTreeMap;
 import org.mapdb.Serializer;
 
 /**
- * The results in which MapDB's maps differ from {@code TreeMap}, as STATE_ON_DISK.md lists them. Each is the same in all
+ * The results in which MapDB's maps differ from {@code TreeMap}, as MapDbState.map lists them. Each is the same in all
  * releases and must stay so: members of two releases apply the same commands during an upgrade.
  */
 class MapDifferencesTest {

@@ -36,6 +36,12 @@ import java.util.function.Function;
  * <p>One thread at a time may change the families; others may read them meanwhile. Changes stay on the heap until a
  * commit writes them on another thread. Damaged files cause a {@link StorageException}; any use after {@link #close}
  * causes an {@link IllegalStateException}.
+ *
+ * <p>The native library is unpacked to {@code java.io.tmpdir}. If that is mounted {@code noexec}, set
+ * {@code ROCKSDB_SHAREDLIB_DIR}.
+ *
+ * <p>On a full disk, reads go on and commits wait. If the disk fills during a commit, the node may need a restart,
+ * which needs free space.
  */
 public final class RocksDbState implements AutoCloseable {
     private final Store store;

@@ -29,6 +29,10 @@ import org.junit.jupiter.api.Test;
  *
  * <p>A failure message begins with the guarantee that was violated, followed by the seed of the commands. The same seed
  * gives the same commands.
+ *
+ * <p>The contract checks that two instances give the same results, events and state, and that checks, queries and
+ * captures change nothing. A capture must keep its state while later commands are applied, and a restored instance must
+ * continue like the original. A full disk or a damaged snapshot must cause an error.
  */
 public abstract class StateMachineContract extends RunnerCheck {
     private static final Guarantee DETERMINISTIC =
@@ -98,6 +102,10 @@ public abstract class StateMachineContract extends RunnerCheck {
     /**
      * Whether snapshots may hold times of the system clock that affect no result. If true, the tests do not search
      * snapshots for such times. False unless overridden.
+     *
+     * <p>By default, the contract fails if {@code apply} puts a time of the system clock into the state. It searches
+     * captures for times up to a month ahead, as milliseconds or as the text of an {@code Instant}. It misses other
+     * forms, and compressed captures.
      */
     protected boolean capturesHoldSystemTimes() {
         return false;

@@ -316,6 +316,9 @@ public final class Simulation {
      * Makes {@link #run} minimise a run that fails: it searches for a shorter run that violates the same property, adds
      * it to the error message, and writes its timeline as an HTML page. This takes as long as several hundred runs.
      *
+     * <p>The search tries up to 400 runs with fewer faults, fewer clients or less time. Message loss, delays, slow
+     * disks and clock drift are never removed.
+     *
      * @param directory for the page, whose file name contains the seed
      * @param progressed receives a line of text now and then during the search
      */
