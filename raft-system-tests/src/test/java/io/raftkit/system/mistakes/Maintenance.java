@@ -161,6 +161,10 @@ final class Maintenance {
                         return each.isOutvoted();
                     });
                     each.application().correct();
+                    if (!operator.site().setup().hasStateOnDisk()) {
+                        // Unless a snapshot has the wrong rows, the restart repairs them, and no rebuild is needed.
+                        each.node().snapshot().join();
+                    }
                 });
         plan.stop(server).start(server).judge();
         plan.action("rebuild %s", server, each -> operator.ask(each, "member rebuild", each))
