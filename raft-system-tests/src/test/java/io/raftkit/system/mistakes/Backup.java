@@ -65,7 +65,7 @@ final class Backup {
                 trial.endpoint().address(),
                 "--data",
                 trial.disk().path());
-        assertThat(exit.code()).as("the exit code of restore").isZero();
+        assertThat(exit.code()).as("raftkit restore: %s", exit.summary()).isZero();
         try {
             trial.start(Flags.alone(trial));
             Oracle.requireRows(trial, writes);

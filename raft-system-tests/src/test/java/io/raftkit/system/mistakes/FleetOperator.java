@@ -156,7 +156,7 @@ final class FleetOperator implements AutoCloseable {
     /** Returns the output of a command that must succeed. */
     String require(String command) {
         Exit exit = run(command);
-        assertThat(exit.code()).as("raftkit %s: %s", command, exit.output()).isZero();
+        assertThat(exit.code()).as("raftkit %s: %s", command, exit.summary()).isZero();
         return exit.output();
     }
 

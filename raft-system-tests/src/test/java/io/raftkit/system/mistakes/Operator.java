@@ -170,11 +170,11 @@ final class Operator {
 
     /** Runs a command that needs no cluster, and returns whether it has succeeded. */
     boolean run(String command, Object... arguments) {
-        boolean isSuccess = site.raftkit(command, arguments).isSuccess();
-        if (!isSuccess) {
-            refused("raftkit " + command + " has failed");
+        Exit exit = site.raftkit(command, arguments);
+        if (!exit.isSuccess()) {
+            failed(command, exit);
         }
-        return isSuccess;
+        return exit.isSuccess();
     }
 
     /** Sends a command to a server, again if the leader has changed meanwhile. Returns whether it has succeeded. */
@@ -183,11 +183,12 @@ final class Operator {
             RaftNode leader = leader().node();
             long term = leader.status().term();
             await(server + " runs", server::isRunning);
-            if (site.raftkit(command + " " + server.option(), arguments).isSuccess()) {
+            Exit exit = site.raftkit(command + " " + server.option(), arguments);
+            if (exit.isSuccess()) {
                 return true;
             }
             if (hasSlipped || Leaders.stillLeads(leader, term)) {
-                refused("raftkit " + command + " has failed");
+                failed(command, exit);
                 return false;
             }
         }
@@ -196,12 +197,18 @@ final class Operator {
     /** Repeats a change of members until it shows, as the manual does: a leader refuses one during another. */
     void change(Predicate<Server> isDoneAtLeader, String command, Object... arguments) {
         int attempts = hasSlipped ? 3 : 20;
-        for (int attempt = 0; attempt < attempts; attempt++) {
-            if (site.raftkit(command + " " + leader().option(), arguments).isSuccess()
-                    || isDoneAtLeader.test(leader())) {
+        for (int attempt = 1; attempt <= attempts; attempt++) {
+            Exit exit = site.raftkit(command + " " + leader().option(), arguments);
+            if (exit.isSuccess() || isDoneAtLeader.test(leader())) {
                 return;
             }
+            if (attempt == attempts) {
+                failed(command, exit);
+            }
         }
-        refused("raftkit " + command + " has failed");
+    }
+
+    private void failed(String command, Exit exit) {
+        refused("raftkit " + command + " has failed: " + exit.summary());
     }
 }
