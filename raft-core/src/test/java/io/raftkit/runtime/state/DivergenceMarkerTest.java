@@ -16,6 +16,7 @@ import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.spi.SnapshotStore;
+import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -88,6 +89,17 @@ class DivergenceMarkerTest {
 
         assertThat(startingAt(900, store).now().shouldLead()).isTrue();
         assertThat(startingAt(800, store).now().isOutvoted()).isTrue();
+    }
+
+    @Test
+    void anAcceptanceIsStoredEvenIfTheMarkWasNot() throws IOException {
+        MemorySnapshotStore store = new MemorySnapshotStore();
+        ConditionTracker tracker = startingAt(0, store);
+        tracker.change(now -> now.differing(mark(0).divergence())); // in memory only, as on a full disk
+
+        tracker.accept(600, null);
+
+        assertThat(startingAt(600, store).acceptedAt()).isEqualTo(600);
     }
 
     private static Snapshot snapshotAt(long index) {
