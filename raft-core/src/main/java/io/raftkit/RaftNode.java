@@ -326,7 +326,8 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
     /**
      * Repairs a diverged ({@linkplain RaftNodeBuilder#outvoteReplicas outvoted}) or corrupt state by installing a
      * snapshot from another member. An outvoted node uses a member of the majority. The node keeps its log, term and
-     * vote, and applies no commands meanwhile. A call during a rebuild waits for the running rebuild.
+     * vote, and applies no commands meanwhile. A call during a rebuild waits for the running rebuild. For a minute
+     * after its success, a repeated call returns the same result, unless the node reports a new problem with its state.
      *
      * <p>The future completes with the snapshot's last index once the new state is durable. It fails with
      * {@code InvalidRequestException} if the state is neither outvoted nor corrupt, {@code UnreachableException} if no

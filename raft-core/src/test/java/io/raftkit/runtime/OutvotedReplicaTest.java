@@ -305,6 +305,35 @@ class OutvotedReplicaTest {
         assertThat(repeated.get(1)).isCompleted();
     }
 
+    @Test
+    void aRequestThatIsRepeatedJustAfterTheRebuildGetsItsResult() throws IOException {
+        spoil("n3");
+        long index = cluster.get(cluster.node("n3").rebuildState());
+        write("c");
+        assertThat(cluster.node("n3").rebuildState()).isCompletedWithValue(index);
+
+        reachNextRun();
+        spoil("n3");
+        assertThat(cluster.get(cluster.node("n3").rebuildState())).isGreaterThan(index);
+        assertAllHealthyWith("abcb");
+
+        cluster.pass(Duration.ofMinutes(1));
+        assertThatThrownBy(() -> cluster.get(cluster.node("n3").rebuildState())).hasMessageContaining("--from");
+    }
+
+    @Test
+    void aRestartRepairsAWrongStateThatIsInNoSnapshot() throws IOException {
+        assumeTrue(!isOnDisk, "states on disk are not compared");
+        spoil("n3");
+        assertThat(health("n3").reason()).contains("n3 is outvoted");
+
+        restart("n3");
+
+        assertAllHealthyWith("ab");
+        assertThatThrownBy(() -> cluster.get(cluster.node("n3").rebuildState()))
+                .hasMessageContaining("A restart may have repaired it");
+    }
+
     /** Stops a member, and compacts the logs of the others. */
     private void leaveBehind(String id) {
         cluster.stop(id);
