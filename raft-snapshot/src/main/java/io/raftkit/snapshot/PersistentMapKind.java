@@ -65,7 +65,7 @@ record PersistentMapKind() implements MapKind {
 
     @Override
     public Object freeze(Object map, UnaryOperator<@Nullable Object> keys, UnaryOperator<@Nullable Object> values) {
-        return entries(map).frozen(key -> (Comparable<Object>) keys.apply(key), values);
+        return entries(map).frozen((UnaryOperator<Comparable<Object>>) (UnaryOperator<?>) keys, values);
     }
 
     @Override

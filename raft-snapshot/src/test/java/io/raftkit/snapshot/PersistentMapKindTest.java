@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Building a {@link PersistentMap} from the entries of a snapshot. */
@@ -30,8 +31,8 @@ class PersistentMapKindTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 1, 2, 7, 8, 1000})
-    void ascendingKeysGiveATreeOfTheLeastHeight(int count) {
+    @CsvSource({"0, 0", "1, 1", "2, 1", "24, 1", "25, 2", "576, 2", "577, 3", "1000, 3"})
+    void ascendingKeysGiveATreeOfTheLeastHeight(int count, int height) {
         List<Map.Entry<Integer, Integer>> entries =
                 IntStream.range(0, count).mapToObj(key -> Map.entry(key, -key)).toList();
         entries.forEach(entry ->
@@ -39,7 +40,7 @@ class PersistentMapKindTest {
 
         assertThat(built()).containsExactlyElementsOf(entries);
         assertThat(built().size()).isEqualTo(count);
-        assertThat(built().height()).isEqualTo(Integer.SIZE - Integer.numberOfLeadingZeros(count));
+        assertThat(built().height()).isEqualTo(height);
     }
 
     @Test

@@ -60,13 +60,13 @@ class PersistentMapTest {
         for (int i = 0; i < 4096; i++) {
             map = map.with(i, "");
         }
-        // An AVL tree is at most 1.44 times as high as a perfect one, which is 13 high here.
-        assertThat(map.height()).isLessThanOrEqualTo(17);
+        // Ascending keys leave nodes half full, with 12 slots.
+        assertThat(map.height()).isLessThanOrEqualTo(4);
         for (int i = 0; i < 4000; i++) {
             map = map.without(i);
         }
         assertThat(map.size()).isEqualTo(96);
-        assertThat(map.height()).isLessThanOrEqualTo(9);
+        assertThat(map.height()).isLessThanOrEqualTo(2);
     }
 
     @Test
