@@ -23,11 +23,14 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link Mapper} that wraps an {@code ObjectMapper} of Jackson 2. */
 public final class Jackson2Mapper extends Mapper {
     private final ObjectMapper json;
+    private final Map<Type, ObjectReader> wholeReaders = new ConcurrentHashMap<>();
     private final boolean isUnlimited;
 
     private Jackson2Mapper(ObjectMapper json, boolean isUnlimited) {
@@ -168,13 +171,21 @@ public final class Jackson2Mapper extends Mapper {
     @Nullable
     Object readWhole(Type type, Bytes encoded) throws JsonFailure {
         try {
-            // Set on the reader: on the mapper, this feature would also affect nested reads by custom deserializers.
-            ObjectReader reader =
-                    json.readerFor(json.constructType(type)).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+            ObjectReader reader = wholeReader(type);
             return isText(encoded) ? reader.readValue(text(encoded)) : reader.readValue(encoded.asInputStream());
         } catch (IOException | RuntimeException e) {
             throw failure(e);
         }
+    }
+
+    private ObjectReader wholeReader(Type type) {
+        ObjectReader reader = wholeReaders.get(type);
+        if (reader == null) {
+            // Set on the reader: on the mapper, this feature would also affect nested reads by custom deserializers.
+            reader = json.readerFor(json.constructType(type)).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+            wholeReaders.put(type, reader);
+        }
+        return reader;
     }
 
     @Override

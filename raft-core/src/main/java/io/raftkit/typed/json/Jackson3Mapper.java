@@ -6,6 +6,8 @@ import io.raftkit.model.Bytes;
 import java.io.EOFException;
 import java.lang.reflect.Type;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
@@ -36,6 +38,7 @@ import tools.jackson.databind.type.TypeFactory;
 /** The {@link Mapper} that wraps an {@code ObjectMapper} of Jackson 3. */
 public final class Jackson3Mapper extends Mapper {
     private final ObjectMapper json;
+    private final Map<Type, ObjectReader> wholeReaders = new ConcurrentHashMap<>();
 
     /** The mapper without {@link Additions}, from which {@link #with} builds its copies. */
     private final ObjectMapper origin;
@@ -200,9 +203,7 @@ public final class Jackson3Mapper extends Mapper {
     @Nullable
     Object readWhole(Type type, Bytes encoded) throws JsonFailure {
         try {
-            // Set on the reader: on the mapper, this feature would also affect nested reads by custom deserializers.
-            ObjectReader reader =
-                    json.readerFor(json.constructType(type)).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+            ObjectReader reader = wholeReader(type);
             if (parsers != null) {
                 try (JsonParser in = parser(encoded)) {
                     return reader.readValue(in);
@@ -212,6 +213,16 @@ public final class Jackson3Mapper extends Mapper {
         } catch (RuntimeException e) {
             throw failure(e);
         }
+    }
+
+    private ObjectReader wholeReader(Type type) {
+        ObjectReader reader = wholeReaders.get(type);
+        if (reader == null) {
+            // Set on the reader: on the mapper, this feature would also affect nested reads by custom deserializers.
+            reader = json.readerFor(json.constructType(type)).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+            wholeReaders.put(type, reader);
+        }
+        return reader;
     }
 
     @Override

@@ -64,7 +64,7 @@ public abstract sealed class Mapper permits Jackson2Mapper, Jackson3Mapper {
 
     /**
      * Reads a value and rejects trailing tokens. A mapper with {@link Additions} consults the current
-     * {@link DecodingContext}.
+     * {@link DecodingContext}. Keeps the settings of the first call, so use it only on a copy.
      */
     abstract @Nullable Object readWhole(Type type, Bytes encoded) throws JsonFailure;
 

@@ -3,6 +3,7 @@ package io.raftkit.typed.state;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,8 +64,12 @@ record MapAdapter(MapKind kind, TypeAdapter key, TypeAdapter content) implements
 
     @Override
     public Object freeze(Object map, Nesting nesting) {
-        return kind.freeze(
-                map, each -> key.freezeNullable(each, nesting), each -> content.freezeNullable(each, nesting));
+        return kind.freeze(map, freezer(key, nesting), freezer(content, nesting));
+    }
+
+    /** Allocates nothing for simple types, since every change of a map passes here. */
+    private static UnaryOperator<@Nullable Object> freezer(TypeAdapter type, Nesting nesting) {
+        return type.isAlwaysFrozen() ? each -> each : each -> type.freezeNullable(each, nesting);
     }
 
     @Override
