@@ -40,9 +40,9 @@ import org.openjdk.jmh.runner.options.VerboseMode;
 class BenchmarksIT {
     /**
      * Benchmarks times parameters: cluster 3 x 5 + 2, log 2, core 2, codec 2 x 3, entry 2, durable append 4, opening 2,
-     * transport 2 x 12, snapshots 2, restart 1, state 1, metrics 2.
+     * transport 2 x 12, snapshots 2, restart 1, state 1, metrics 2, apply 3.
      */
-    private static final int RUNS = 67;
+    private static final int RUNS = 70;
 
     @TempDir
     Path directory;
@@ -88,6 +88,7 @@ class BenchmarksIT {
                 .param("logEntries", "2000")
                 .param("pairs", "2000")
                 .param("keys", "100")
+                .param("accounts", "100")
                 .param("mib", "1")
                 .shouldFailOnError(true)
                 .verbosity(VerboseMode.SILENT);
