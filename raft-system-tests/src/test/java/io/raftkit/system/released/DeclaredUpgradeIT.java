@@ -8,19 +8,22 @@ import io.raftkit.system.released.DeclaredShop.Code;
 import io.raftkit.testkit.contract.LoopbackPorts;
 import java.io.File;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A {@link DeclaredShop} is upgraded from release 0.5.0, which hashes the JSON of a state instead of its values. */
+/** Declared states are upgraded from release 0.5.0, which hashes the JSON of a state instead of its values. */
 @Tag("releases")
 class DeclaredUpgradeIT {
     private static final List<String> IDS = List.of("n1", "n2", "n3");
@@ -34,8 +37,7 @@ class DeclaredUpgradeIT {
         this.directory = directory;
     }
 
-    @BeforeEach
-    void startTheRelease() throws IOException {
+    private void startTheRelease() throws IOException {
         for (String id : IDS) {
             deploy(id, new Release("0.5.0").build(), Code.FIRST);
         }
@@ -51,6 +53,7 @@ class DeclaredUpgradeIT {
 
     @Test
     void reorderedFieldsAreComparedAndRaiseNoAlarm() throws IOException {
+        startTheRelease();
         upgrade("n1", Code.GUARDED);
         awaitMore("n1", DeclaredShop.CAPTURED, 2); // no snapshot is due, so only comparisons capture the state
         awaitMore("n2", DeclaredShop.CAPTURED, 1);
@@ -65,6 +68,7 @@ class DeclaredUpgradeIT {
 
     @Test
     void membersOfBothReleasesTogetherStopAnUnguardedChange() throws IOException {
+        startTheRelease();
         upgrade("n2", Code.FIRST);
 
         deploy("n1", Build.CURRENT, Code.UNGUARDED);
@@ -73,6 +77,44 @@ class DeclaredUpgradeIT {
         assertThat(output("n1")).contains("context.applicationVersion() >= 2");
         awaitMore("n2", DeclaredShop.READY + 1, 1);
         awaitMore("n3", DeclaredShop.READY + 1, 1);
+    }
+
+    @ParameterizedTest(name = "sent by the release: {0}")
+    @ValueSource(booleans = {true, false})
+    void snapshotsOfAPersistentMapPassBetweenTheReleases(boolean isSentByRelease) throws IOException {
+        Build release = new Release("0.5.0").build();
+        Build receiver = isSentByRelease ? Build.CURRENT : release;
+        List<String> senders = List.of("n1", "n2");
+        for (String id : senders) {
+            start(id, isSentByRelease ? release : Build.CURRENT, DeclaredBank.class);
+        }
+        start("n3", receiver, DeclaredBank.class);
+        awaitMore("n3", DeclaredBank.READY, 3);
+
+        Objects.requireNonNull(servers.remove("n3")).destroyForcibly().onExit().join();
+        for (String id : senders) {
+            awaitMore(id, DeclaredBank.READY, 5);
+            OutputStream requests = Objects.requireNonNull(servers.get(id)).getOutputStream();
+            requests.write('\n');
+            requests.flush();
+            Eventually.holds(id + " takes a snapshot", () -> output(id).contains(DeclaredBank.COMPACTED));
+        }
+        assertThat(output("n3")).doesNotContain(DeclaredBank.RESTORED);
+        start("n3", receiver, DeclaredBank.class);
+        awaitMore("n3", DeclaredBank.READY, 20);
+
+        assertThat(output("n3")).containsSubsequence(DeclaredBank.RESTORED, DeclaredBank.AUDIT);
+        String audit = output("n3")
+                .lines()
+                .filter(line -> line.startsWith(DeclaredBank.AUDIT))
+                .reduce((earlier, later) -> later)
+                .orElseThrow();
+        for (String id : IDS) {
+            awaitMore(id, DeclaredBank.READY, 10);
+            assertThat(output(id))
+                    .contains(audit)
+                    .doesNotContain("REPLICAS_DIFFER", "STATE_IN_DOUBT", "SNAPSHOTS_FAIL", "DAMAGE");
+        }
     }
 
     private void upgrade(String id, Code code) throws IOException {
@@ -86,10 +128,15 @@ class DeclaredUpgradeIT {
             former.destroy();
             former.onExit().join();
         }
+        start(id, build, DeclaredShop.class, code.name());
+    }
+
+    private void start(String id, Build build, Class<?> main, String... arguments) throws IOException {
         String classPath = build.runnableJar()
                 + File.pathSeparator
                 + Build.CURRENT.target("raft-system-tests").resolve("test-classes");
-        ProcessBuilder server = OtherJvm.of(classPath, "-Xmx128m", DeclaredShop.class.getName(), code.name());
+        ProcessBuilder server = OtherJvm.of(classPath, "-Xmx128m", main.getName());
+        server.command().addAll(List.of(arguments));
         server.command().addAll(List.of("--id=" + id, "--members=" + members, "--data=" + directory.resolve(id)));
         server.redirectOutput(
                 ProcessBuilder.Redirect.appendTo(directory.resolve(id + ".txt").toFile()));
