@@ -18,7 +18,9 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Risk;
 import io.raftkit.phrases.Phrase;
+import io.raftkit.runtime.NodeMonitor;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -66,26 +68,26 @@ final class HostSteps extends LocalHost {
                             host.storedCluster(group))
                     .asMoving(placement.isMoving(group));
         }
-        NodeStatus status = replica.node().monitor().status();
-        NodeHealth health = replica.node().monitor().health();
-        List<Risk> risks = replica.node().monitor().risks();
-        boolean differs = risks.stream().anyMatch(risk -> risk.kind() == Risk.Kind.REPLICAS_DIFFER);
+        NodeMonitor monitor = replica.node().monitor();
+        NodeStatus status = monitor.status();
+        NodeHealth health = monitor.health();
+        List<Risk> risks = monitor.risks();
         return new ReplicaFacts(
                         group,
                         replica.node().incarnation(),
                         health.isLive() ? status : null,
                         health.reason(),
-                        status.configuration().clusterId())
-                .withCause(health.cause())
-                .withDifference(
-                        differs, health.isLive() && replica.node().monitor().isOutvoted())
-                .withFirstMembers(firstMembers(group))
-                .asSpare(replica.node().monitor().isSpareIn(status.configuration()))
-                .asMoving(placement.isMoving(group))
-                .withLog(
-                        replica.node().monitor().lastTerm(),
-                        replica.node().monitor().lastCommand(),
-                        risks.stream().map(Risk::description).anyMatch(Phrase.FILES_DELETED::isIn));
+                        status.configuration().clusterId(),
+                        List.of(),
+                        monitor.lastTerm(),
+                        monitor.isSpareIn(status.configuration()),
+                        placement.isMoving(group),
+                        health.cause().name().toLowerCase(Locale.ROOT),
+                        health.isLive() && monitor.isOutvoted(),
+                        risks.stream().anyMatch(risk -> risk.kind() == Risk.Kind.REPLICAS_DIFFER),
+                        monitor.lastCommand(),
+                        risks.stream().map(Risk::description).anyMatch(Phrase.FILES_DELETED::isIn))
+                .withFirstMembers(firstMembers(group));
     }
 
     @Override

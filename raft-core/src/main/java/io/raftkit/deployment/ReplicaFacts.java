@@ -11,7 +11,6 @@ import io.raftkit.model.NodeStatus;
 import io.raftkit.model.ServerRole;
 import io.raftkit.phrases.Phrase;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,116 +81,35 @@ public record ReplicaFacts(
                 || Phrase.INITIAL_STATES_DIFFER.isIn(reason);
     }
 
-    public ReplicaFacts withDifference(boolean reported, boolean outvoted) {
-        return new ReplicaFacts(
-                group,
-                incarnation,
-                status,
-                problem,
-                cluster,
-                firstMembers,
-                lastTerm,
-                isSpare,
-                isMoving,
-                cause,
-                outvoted,
-                reported,
-                lastCommand,
-                hasDeletedFiles);
-    }
-
-    public ReplicaFacts withCause(NodeHealth.Cause value) {
-        String label = value.name().toLowerCase(Locale.ROOT);
-        return new ReplicaFacts(
-                group,
-                incarnation,
-                status,
-                problem,
-                cluster,
-                firstMembers,
-                lastTerm,
-                isSpare,
-                isMoving,
-                label,
-                isOutvoted,
-                reportsDifference,
-                lastCommand,
-                hasDeletedFiles);
-    }
-
-    public ReplicaFacts withLog(long term, LogId command, boolean isDeleted) {
-        return new ReplicaFacts(
-                group,
-                incarnation,
-                status,
-                problem,
-                cluster,
-                firstMembers,
-                term,
-                isSpare,
-                isMoving,
-                cause,
-                isOutvoted,
-                reportsDifference,
-                command,
-                isDeleted);
-    }
-
     public ReplicaFacts asSpare(boolean value) {
-        return new ReplicaFacts(
-                group,
-                incarnation,
-                status,
-                problem,
-                cluster,
-                firstMembers,
-                lastTerm,
-                value,
-                isMoving,
-                cause,
-                isOutvoted,
-                reportsDifference,
-                lastCommand,
-                hasDeletedFiles);
+        return with(firstMembers, value, isMoving);
     }
 
     public ReplicaFacts asMoving(boolean value) {
-        return new ReplicaFacts(
-                group,
-                incarnation,
-                status,
-                problem,
-                cluster,
-                firstMembers,
-                lastTerm,
-                isSpare,
-                value,
-                cause,
-                isOutvoted,
-                reportsDifference,
-                lastCommand,
-                hasDeletedFiles);
+        return with(firstMembers, isSpare, value);
     }
 
     /** Returns these facts with the initial members, or unchanged if the replica is stopped or has a configuration. */
     public ReplicaFacts withFirstMembers(List<Endpoint> first) {
-        return status == null || !members().isEmpty()
-                ? this
-                : new ReplicaFacts(
-                        group,
-                        incarnation,
-                        status,
-                        problem,
-                        cluster,
-                        first,
-                        lastTerm,
-                        isSpare,
-                        isMoving,
-                        cause,
-                        isOutvoted,
-                        reportsDifference,
-                        lastCommand,
-                        hasDeletedFiles);
+        return status == null || !members().isEmpty() ? this : with(first, isSpare, isMoving);
+    }
+
+    private ReplicaFacts with(List<Endpoint> first, boolean spare, boolean moving) {
+        return new ReplicaFacts(
+                group,
+                incarnation,
+                status,
+                problem,
+                cluster,
+                first,
+                lastTerm,
+                spare,
+                moving,
+                cause,
+                isOutvoted,
+                reportsDifference,
+                lastCommand,
+                hasDeletedFiles);
     }
 
     /** The sorted ids of the members in the replica's configuration; none if the replica does not run. */
