@@ -42,7 +42,7 @@ final class FailureDetector {
     void count(long dueAt) {
         long planned = Math.max(0, dueAt - countedAt);
         // An implausibly long wait includes a pause of this process, after which a quiet leader was woken. Ignore it.
-        long waited = planned <= server.quietness.longestRest() ? planned : 0;
+        long waited = planned <= server.quiescence.longestRest() ? planned : 0;
         countedAt = server.now();
         silences.keySet().removeIf(id -> followers.get(id) == null);
         followers.forEachPeer((id, follower) -> {

@@ -71,7 +71,7 @@ final class Follower extends Role {
             askAfter(HEARTBEATS_TO_WIN);
             return this;
         }
-        if (server.quietness.timeoutFactor() > 1 && hearsFromLeader()) { // the timeout has grown since it was set
+        if (server.quiescence.timeoutFactor() > 1 && hearsFromLeader()) { // the timeout has grown since it was set
             deadline = server.electionDeadline() - (server.now() - lastContact);
             return this;
         }
@@ -118,10 +118,10 @@ final class Follower extends Role {
     @Override
     public Role onHostChanged(Input.HostChanged changed) {
         NodeId peer = changed.peer();
-        if (!server.quietness.isPossible()) {
+        if (!server.quiescence.isPossible()) {
             return this;
         }
-        if (server.quietness.isBeating(peer)) {
+        if (server.quiescence.isBeating(peer)) {
             if (leader == null && server.configuration().concerns(peer)) {
                 server.outbox.send(peer, new QuietMessage.Wake());
             }
@@ -139,7 +139,7 @@ final class Follower extends Role {
      * the leader's last heartbeat may be that much later than its host's.
      */
     private boolean isLeaderOverdue() {
-        long heartbeat = server.config.heartbeatInterval().toNanos() * server.quietness.timeoutFactor();
+        long heartbeat = server.config.heartbeatInterval().toNanos() * server.quiescence.timeoutFactor();
         return server.now() - lastContact >= server.electionTimeout() - heartbeat;
     }
 
@@ -178,7 +178,7 @@ final class Follower extends Role {
     private void wake(boolean wakesLeader) {
         NodeId quietLeader = Objects.requireNonNull(leader);
         isQuiet = false;
-        lastContact = server.quietness.lastContact(quietLeader, lastContact);
+        lastContact = server.quiescence.lastContact(quietLeader, lastContact);
         deadline = server.electionDeadline() - (server.now() - lastContact);
         if (wakesLeader) {
             server.outbox.send(quietLeader, new QuietMessage.Wake());
@@ -198,7 +198,7 @@ final class Follower extends Role {
         if (message instanceof QuietMessage.Mark mark && mayFallQuiet(from, mark)) {
             heardFrom(from);
             isQuiet = true;
-            deadline = server.quietness.markOverdueAt();
+            deadline = server.quiescence.markOverdueAt();
             server.outbox.send(
                     from,
                     new QuietMessage.Acknowledgement(
@@ -209,8 +209,8 @@ final class Follower extends Role {
     }
 
     private boolean mayFallQuiet(NodeId from, QuietMessage.Mark mark) {
-        return server.quietness.isIdle()
-                && server.quietness.isBeating(from)
+        return server.quiescence.isIdle()
+                && server.quiescence.isBeating(from)
                 && server.log.last().equals(mark.last());
     }
 

@@ -126,7 +126,7 @@ final class Followers {
         if (follower == null || id.equals(server.self)) {
             return server.now();
         }
-        return follower.isQuiet ? server.quietness.lastContact(id, follower.lastContact()) : follower.lastContact();
+        return follower.isQuiet ? server.quiescence.lastContact(id, follower.lastContact()) : follower.lastContact();
     }
 
     /** Whether the follower's {@link #lastContact} is less than an election timeout ago. */

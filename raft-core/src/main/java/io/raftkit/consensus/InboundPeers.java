@@ -48,7 +48,7 @@ final class InboundPeers {
     }
 
     void addHost(NodeId host) {
-        if (takeTime() && server.quietness.hasHost() && hosts.size() < MAX_CALLERS) {
+        if (takeTime() && server.quiescence.hasHost() && hosts.size() < MAX_CALLERS) {
             hosts.add(host);
         }
     }

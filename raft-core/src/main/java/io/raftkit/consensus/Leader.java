@@ -185,9 +185,9 @@ final class Leader extends Role {
      * or if a reachable follower does not run on a host, because that follower's election timeout does not grow.
      */
     private long heartbeatInterval() {
-        boolean isLonger = server.quietness.heartbeatFactor() > 1
+        boolean isLonger = server.quiescence.heartbeatFactor() > 1
                 && server.configuration().leaseMillis() == 0
-                && followers.reachablePeers().stream().allMatch(server.quietness::isOnHost);
+                && followers.reachablePeers().stream().allMatch(server.quiescence::isOnHost);
         return isLonger
                 ? server.heartbeatInterval()
                 : server.config.heartbeatInterval().toNanos();

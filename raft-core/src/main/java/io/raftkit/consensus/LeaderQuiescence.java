@@ -59,7 +59,7 @@ final class LeaderQuiescence {
      */
     boolean mayMark() {
         long idleTime = IDLE_HEARTBEATS * server.config.heartbeatInterval().toNanos();
-        return server.quietness.isIdle()
+        return server.quiescence.isIdle()
                 && server.now() - appendedAt >= idleTime
                 && reads.isEmpty()
                 && server.quorum().holds(followers::isReachable)
@@ -67,7 +67,7 @@ final class LeaderQuiescence {
     }
 
     private boolean mayMark(NodeId follower) {
-        return followers.matchIndex(follower) == server.log.lastIndex() && server.quietness.isBeating(follower);
+        return followers.matchIndex(follower) == server.log.lastIndex() && server.quiescence.isBeating(follower);
     }
 
     /**
@@ -112,7 +112,7 @@ final class LeaderQuiescence {
 
     /** Becomes or stays quiet, and returns when the next {@link QuietMessage.Mark} is due. */
     long rest() {
-        long next = isQuiet ? server.quietness.nextMarkAt() : server.quietness.firstMarkAt();
+        long next = isQuiet ? server.quiescence.nextMarkAt() : server.quiescence.firstMarkAt();
         isQuiet = true;
         return next;
     }

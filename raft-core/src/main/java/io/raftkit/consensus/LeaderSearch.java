@@ -189,7 +189,7 @@ final class LeaderSearch {
      */
     private boolean asksToJoin() {
         boolean leaderDecides =
-                server.quietness.hasHost() && server.commitIndex() < admittingIndex && !server.knowsItsRemoval();
+                server.quiescence.hasHost() && server.commitIndex() < admittingIndex && !server.knowsItsRemoval();
         return mayJoinAgain() && (rejoinsAfterRemoval || repeatsJoin || leaderDecides);
     }
 

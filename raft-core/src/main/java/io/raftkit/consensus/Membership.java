@@ -344,7 +344,7 @@ final class Membership {
         } else if (server.configuration().concerns(applicant.id())) {
             takePlaceAgain(applicant);
             introduced(applicant.id(), applicant.incarnation(), 0);
-        } else if (server.quietness.hasHost() && server.hasBeenMember(applicant.incarnation())) {
+        } else if (server.quiescence.hasHost() && server.hasBeenMember(applicant.incarnation())) {
             // A removed replica's request may arrive late, and an empty replica repeats the request at each start.
             server.outbox.send(
                     applicant.id(), request.refused("this replica was removed: delete it, and a new one may join"));

@@ -72,7 +72,7 @@ final class Newcomer extends Role {
     private record Agreement(long since, long until) {}
 
     private final BootstrapConflicts conflicts;
-    private final InboundPeers callers;
+    private final InboundPeers inboundPeers;
     private final boolean mayFound;
 
     private @Nullable Configuration proposal;
@@ -96,14 +96,15 @@ final class Newcomer extends Role {
     /** The rounds of {@link Message.Introduce} since this server began to ask to be re-added. */
     private int introductions;
 
-    private Newcomer(Server server, List<Endpoint> members, Message.@Nullable Join request, BootstrapPolicy founding) {
+    private Newcomer(
+            Server server, List<Endpoint> members, Message.@Nullable Join request, BootstrapPolicy bootstrapPolicy) {
         super(server);
         this.members =
                 members.stream().sorted(Comparator.comparing(Endpoint::id)).toList();
         this.request = request;
         this.conflicts = new BootstrapConflicts(server, this.members);
-        this.callers = new InboundPeers(server, founding.listening());
-        this.mayFound = founding.isAllowed();
+        this.inboundPeers = new InboundPeers(server, bootstrapPolicy.listening());
+        this.mayFound = bootstrapPolicy.isAllowed();
         this.introduceAt = server.now();
         this.nonce = 1 + server.random.nextLong(Long.MAX_VALUE / 2);
         incarnations.put(server.self, server.incarnation);
@@ -172,7 +173,7 @@ final class Newcomer extends Role {
      * at once.
      */
     private long nextPause() {
-        boolean slowsDown = server.quietness.hasHost() && request == null && !hasLostData && !callers.takeTime();
+        boolean slowsDown = server.quiescence.hasHost() && request == null && !hasLostData && !inboundPeers.takeTime();
         pause = Math.max(server.heartbeatInterval(), slowsDown ? Math.min(2 * pause, server.electionTimeout()) : 0);
         return pause;
     }
@@ -188,12 +189,12 @@ final class Newcomer extends Role {
 
     private void introduceToAll() {
         others().forEach(this::introduceTo);
-        callers.silentHosts().forEach(this::introduceTo);
+        inboundPeers.silentHosts().forEach(this::introduceTo);
     }
 
     private List<NodeId> others() {
         return isAlone()
-                ? callers.recent()
+                ? inboundPeers.recent()
                 : members.stream()
                         .map(Endpoint::id)
                         .filter(id -> !id.equals(server.self))
@@ -210,14 +211,14 @@ final class Newcomer extends Role {
         if (called.hasCluster()) {
             calledBy(called.peer());
         } else {
-            callers.addHost(called.peer());
+            inboundPeers.addHost(called.peer());
         }
         return this;
     }
 
     private void calledBy(NodeId peer) {
         if (isAlone()) {
-            callers.add(peer);
+            inboundPeers.add(peer);
         }
     }
 
@@ -345,7 +346,7 @@ final class Newcomer extends Role {
 
     private Role bootstrapIfAllAgree() {
         Configuration own = proposal;
-        if (own == null || !mayBootstrap() || callers.areAwaited()) {
+        if (own == null || !mayBootstrap() || inboundPeers.areAwaited()) {
             return this;
         }
         boolean allAgree = members.stream()
@@ -381,7 +382,7 @@ final class Newcomer extends Role {
         if (server.log.lastIndex() > 1) {
             server.continueAfterRecovery(server.log.lastIndex());
         }
-        return new Follower(server, null, server.now() + (callers.takeTime() ? 0 : firstElectionDelay(first)));
+        return new Follower(server, null, server.now() + (inboundPeers.takeTime() ? 0 : firstElectionDelay(first)));
     }
 
     /**
@@ -390,7 +391,7 @@ final class Newcomer extends Role {
      * starts, which spreads the leaders.
      */
     private long firstElectionDelay(Configuration first) {
-        if (server.quietness.timeoutFactor() == 1) {
+        if (server.quiescence.timeoutFactor() == 1) {
             return server.random.nextLong(server.electionTimeout());
         }
         long rank = first.members().stream()
@@ -406,7 +407,7 @@ final class Newcomer extends Role {
         Configuration configuration = response.configuration();
         Incarnation known = known(server, configuration);
         boolean isLate = response.echo() != 0 && response.echo() != nonce;
-        if (callers.isSilentHost(server.sender()) && !configuration.concerns(server.self)) {
+        if (inboundPeers.isSilentHost(server.sender()) && !configuration.concerns(server.self)) {
             return this;
         }
         calledBy(server.sender());
@@ -468,7 +469,7 @@ final class Newcomer extends Role {
      * of a deleted group of the same name. The new group begins once all its members are empty and agree.
      */
     private boolean mayBootstrap() {
-        boolean isBarred = isLossStored || (hasLostData && !server.quietness.hasHost());
+        boolean isBarred = isLossStored || (hasLostData && !server.quiescence.hasHost());
         boolean hasFoundCluster = isAlone() && (hasLostData || !foreign.equals(ClusterId.NONE));
         return mayFound
                 && !isBarred

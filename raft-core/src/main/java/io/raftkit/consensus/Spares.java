@@ -26,19 +26,19 @@ final class Spares {
     private final Server server;
     private final Followers followers;
     private final MemberPolicy policy;
-    private final FailureDetector silences;
+    private final FailureDetector failureDetector;
 
     Spares(Server server, Followers followers) {
         this.server = server;
         this.followers = followers;
         this.policy = server.memberPolicy;
-        this.silences = new FailureDetector(server, followers);
+        this.failureDetector = new FailureDetector(server, followers);
     }
 
     /** See {@link FailureDetector#count}. */
     void countSilence(long dueAt) {
         if (keepsVoters() || !policy.removeAfter().isZero()) {
-            silences.count(dueAt);
+            failureDetector.count(dueAt);
         }
     }
 
@@ -76,7 +76,7 @@ final class Spares {
      * awake, so that each heartbeat gives the unresponsive member a chance to answer.
      */
     boolean isIdle() {
-        long ahead = server.quietness.longestRest();
+        long ahead = server.quiescence.longestRest();
         return candidates(ahead).stream().noneMatch(member -> followers.isAlive(member.id()))
                 && gone(ahead).isEmpty();
     }
@@ -100,7 +100,8 @@ final class Spares {
     }
 
     private List<Member> silentVoters(long ahead) {
-        return members(member -> member.isVoter() && silences.reaches(member.id(), policy.replaceAfter(), ahead));
+        return members(
+                member -> member.isVoter() && failureDetector.reaches(member.id(), policy.replaceAfter(), ahead));
     }
 
     /** The unresponsive non-voters that are due for removal within {@code ahead} nanoseconds. */
@@ -108,13 +109,13 @@ final class Spares {
         Configuration current = server.configuration();
         if (!policy.removeAfter().isZero()) {
             return members(member -> policy.isDispensable(member, current)
-                    && silences.reaches(member.id(), policy.removeAfter(), ahead));
+                    && failureDetector.reaches(member.id(), policy.removeAfter(), ahead));
         }
         List<Member> silent = members(member ->
-                policy.isSpare(member, current) && silences.reaches(member.id(), policy.replaceAfter(), ahead));
+                policy.isSpare(member, current) && failureDetector.reaches(member.id(), policy.replaceAfter(), ahead));
         return silent.stream()
-                .filter(spare ->
-                        holdsBackVersion(spare, silent) || silences.reaches(spare.id(), KEEP_SILENT_SPARE, ahead))
+                .filter(spare -> holdsBackVersion(spare, silent)
+                        || failureDetector.reaches(spare.id(), KEEP_SILENT_SPARE, ahead))
                 .toList();
     }
 

@@ -51,7 +51,7 @@ public final class Replicas implements AutoCloseable {
     private final HostSettings settings;
     private final HostPorts ports;
     private final SharedPorts shared;
-    private final CustomStores ownStores;
+    private final CustomStores customStores;
     private final EventLoop closer;
     private final List<Observer> observers = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -72,7 +72,7 @@ public final class Replicas implements AutoCloseable {
         this.settings = settings;
         this.ports = ports;
         this.shared = new SharedPorts(settings, ports);
-        this.ownStores = new CustomStores(settings, ports.directory());
+        this.customStores = new CustomStores(settings, ports.directory());
         this.closer = shared.ownLoops().open(settings.id() + "-closing");
     }
 
@@ -214,7 +214,7 @@ public final class Replicas implements AutoCloseable {
             return run(plan, created, true, true);
         } catch (RuntimeException | Error e) {
             try {
-                ownStores.forget(group);
+                customStores.forget(group);
                 delete(group, created);
             } catch (RuntimeException alsoFailed) {
                 LOG.warn("{} could not remove group {} after its first start failed", settings, group, alsoFailed);
@@ -270,8 +270,8 @@ public final class Replicas implements AutoCloseable {
 
     private Replica run(GroupPlan plan, Incarnation incarnation, boolean isRequested, boolean isNew) {
         GroupId group = plan.group();
-        ownStores.planned(plan);
-        ReplicaOpener opener = new ReplicaOpener(settings, ports, shared, ownStores, plan, incarnation);
+        customStores.planned(plan);
+        ReplicaOpener opener = new ReplicaOpener(settings, ports, shared, customStores, plan, incarnation);
         FirstMembers first = opener.prepare(isRequested);
         NodeRuntime node = opener.start(first, isNew, () -> closed(group));
         Replica replica = new Replica(group, node, first, plan.filledBy(null));
@@ -324,8 +324,8 @@ public final class Replicas implements AutoCloseable {
     private ClosedReplica closeNode(Replica replica) {
         requireRunning(replica);
         replica.node().close();
-        ReplicaOpener opener =
-                new ReplicaOpener(settings, ports, shared, ownStores, replica.plan(), requireStored(replica.group()));
+        ReplicaOpener opener = new ReplicaOpener(
+                settings, ports, shared, customStores, replica.plan(), requireStored(replica.group()));
         return new ClosedReplica(settings, ports, opener, replica);
     }
 
@@ -347,9 +347,9 @@ public final class Replicas implements AutoCloseable {
                 LOG.warn("{} removes group {}, whose node has not closed cleanly", settings, group, e);
             }
             veto.run();
-            ownStores.beginRemoval(group, incarnation);
+            customStores.beginRemoval(group, incarnation);
             delete(group, incarnation);
-            ownStores.endRemoval(group);
+            customStores.endRemoval(group);
             LOG.info("{} has removed its replica of group {}", settings, group);
         } finally {
             release(group);
