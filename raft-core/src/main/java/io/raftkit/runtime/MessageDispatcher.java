@@ -52,7 +52,7 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
     private final StaleDiskDetector staleDisk;
     private final ClientAddresses clientAddresses;
 
-    private final ForeignClusterDetector otherClusters;
+    private final ForeignClusterDetector foreignClusters;
 
     @Inject
     MessageDispatcher(
@@ -71,8 +71,8 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
             ServiceProbe probe,
             StaleDiskDetector staleDisk,
             ClientAddresses clientAddresses,
-            ForeignClusterDetector otherClusters) {
-        this.otherClusters = otherClusters;
+            ForeignClusterDetector foreignClusters) {
+        this.foreignClusters = foreignClusters;
         this.peers = peers;
         this.lifecycle = lifecycle;
         this.inbox = inbox;
@@ -93,14 +93,14 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
     @Override
     public void receive(NodeId from, Envelope envelope) {
         if (peers.isOfOtherClusterOrNone(envelope)) {
-            otherClusters.met(from, envelope.cluster());
+            foreignClusters.met(from, envelope.cluster());
         }
         if (!peers.isOurs(envelope) || !lifecycle.isRunning()) {
             return;
         }
         Message message = envelope.message();
         if ((isForMembersOnly(message) && !peers.isMember(from))
-                || (isOfClients(message) && otherClusters.isSuperseded())) {
+                || (isOfClients(message) && foreignClusters.isSuperseded())) {
             refuse(from, message);
         } else if (message instanceof Message.Join join) {
             if (joins.mayPass(from, join)) {
@@ -114,7 +114,7 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
                 proposals.onResponse(response);
             }
         } else if (message instanceof Message.ReadIndex forwarded) {
-            otherClusters.onReadIndex(forwarded);
+            foreignClusters.onReadIndex(forwarded);
             reads.onForwarded(from, forwarded);
         } else if (message instanceof Message.ReadIndexResponse response) {
             reads.onResponse(response);
@@ -174,7 +174,7 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
 
     @Override
     public void met(NodeId peer, ClusterId cluster) {
-        otherClusters.met(peer, cluster);
+        foreignClusters.met(peer, cluster);
         if (peers.cluster().equals(ClusterId.NONE)) {
             inbox.offer(new Input.Called(peer, !cluster.equals(ClusterId.NONE)));
         }

@@ -9,6 +9,7 @@ import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
 import io.raftkit.runtime.apply.Applier;
 import io.raftkit.runtime.apply.CleanStop;
+import io.raftkit.runtime.apply.SnapshotRequests;
 import io.raftkit.runtime.checksum.InitialStateDigest;
 import io.raftkit.runtime.divergence.ReplicaComparison;
 import io.raftkit.runtime.health.Gauges;
@@ -53,11 +54,13 @@ interface NodeComponent extends StartedNode {
 
     Peers peers();
 
-    ForeignClusterDetector otherClusters();
+    ForeignClusterDetector foreignClusters();
 
     ClientAddresses clientAddresses();
 
     Applier applier();
+
+    SnapshotRequests snapshotRequests();
 
     NodeLog nodeLog();
 
@@ -67,7 +70,7 @@ interface NodeComponent extends StartedNode {
 
     LeaderTimers timers();
 
-    InitialStateDigest firstState();
+    InitialStateDigest initialStateDigest();
 
     StateRebuild rebuild();
 
@@ -81,11 +84,11 @@ interface NodeComponent extends StartedNode {
 
     HealthWatch healthWatch();
 
-    Scrubber damageWatch();
+    Scrubber scrubber();
 
     VersionCheck versionCheck();
 
-    SchemaCheck shapeCheck();
+    SchemaCheck schemaCheck();
 
     VersionDeclarer versionDeclarer();
 
@@ -100,7 +103,7 @@ interface NodeComponent extends StartedNode {
 
     @Override
     default CompletableFuture<Snapshot> takeSnapshot() {
-        return applier().takeSnapshot();
+        return snapshotRequests().takeSnapshot();
     }
 
     @Override

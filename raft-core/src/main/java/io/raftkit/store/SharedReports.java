@@ -20,7 +20,7 @@ final class SharedReports implements DiskListener {
     private static final int REMINDERS = 128;
     private static final long REMINDER_NANOS = 500_000_000;
 
-    /** With less free space, a node with a state on disk applies only durable entries. */
+    /** With less free space, a node with a state on disk applies only durable entries: see StateCommitter. */
     private static final long AMPLE_BYTES = 1L << 30;
 
     private final SharedLog.Context host;

@@ -34,7 +34,7 @@ public final class RiskCheck {
     private final Gauges gauges;
     private final PendingReads reads;
 
-    private final ForeignClusterDetector otherClusters;
+    private final ForeignClusterDetector foreignClusters;
     private final Rollout rollout;
 
     @Inject
@@ -47,10 +47,10 @@ public final class RiskCheck {
             Scrubber damage,
             NodePorts ports,
             ReplicaComparison comparison,
-            ForeignClusterDetector otherClusters,
+            ForeignClusterDetector foreignClusters,
             Rollout rollout) {
         this.rollout = rollout;
-        this.otherClusters = otherClusters;
+        this.foreignClusters = foreignClusters;
         this.settings = settings;
         this.early = early;
         this.members = members;
@@ -64,7 +64,7 @@ public final class RiskCheck {
     /** The current risks, without duplicates. From any thread. */
     public List<Risk> present(NodeStatus status) {
         List<Risk> risks = new ArrayList<>(early.risks().present());
-        otherClusters.risk().ifPresent(risks::add);
+        foreignClusters.risk().ifPresent(risks::add);
         List.of(early.reporter(), ports.log(), ports.snapshots(), ports.transport(), ports.application())
                 .forEach(port -> risks.addAll(RiskSource.of(port)));
         risks.addAll(damage.risks());

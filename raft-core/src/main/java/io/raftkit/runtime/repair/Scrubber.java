@@ -1,7 +1,7 @@
 package io.raftkit.runtime.repair;
 
 import io.raftkit.model.Risk;
-import io.raftkit.runtime.apply.Applier;
+import io.raftkit.runtime.apply.SnapshotRequests;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
@@ -58,7 +58,7 @@ public final class Scrubber {
     private final List<Verifier> stores;
     private final ConditionTracker condition;
     private final StateRebuild rebuild;
-    private final Applier applier;
+    private final SnapshotRequests snapshotRequests;
     private final NodeSettings settings;
     private final Lifecycle lifecycle;
     private final EventLoop bulk;
@@ -88,7 +88,7 @@ public final class Scrubber {
             Thresholds thresholds,
             ConditionTracker condition,
             StateRebuild rebuild,
-            Applier applier,
+            SnapshotRequests snapshotRequests,
             NodeSettings settings,
             Lifecycle lifecycle,
             NodeLoops loops) {
@@ -100,7 +100,7 @@ public final class Scrubber {
                 .toList();
         this.condition = condition;
         this.rebuild = rebuild;
-        this.applier = applier;
+        this.snapshotRequests = snapshotRequests;
         this.settings = settings;
         this.lifecycle = lifecycle;
         this.bulk = loops.bulk();
@@ -193,7 +193,7 @@ public final class Scrubber {
         }
         if (log.damage().isPresent() && bulk.nanoTime() >= nextCompaction) {
             nextCompaction = bulk.nanoTime() + leastPause();
-            applier.compactLog("a log segment is corrupt");
+            snapshotRequests.compactLog("a log segment is corrupt");
         }
         if (!isReviewScheduled && !risks().isEmpty()) {
             isReviewScheduled = true;
@@ -211,7 +211,7 @@ public final class Scrubber {
         } else if (!condition.now().canSnapshot()) {
             later(SECOND, () -> replaceSnapshot(pause));
         } else {
-            var unused = applier.takeSnapshot().whenComplete((taken, failure) -> {
+            var unused = snapshotRequests.takeSnapshot().whenComplete((taken, failure) -> {
                 replacementFailure = failure == null ? "" : ", but the last attempt failed: " + failure.getMessage();
                 later(pause, () -> replaceSnapshot(Math.min(HOUR, 2 * pause)));
             });

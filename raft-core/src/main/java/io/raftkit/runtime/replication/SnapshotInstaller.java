@@ -4,6 +4,7 @@ import io.raftkit.consensus.Effect;
 import io.raftkit.consensus.Input;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.runtime.apply.Applier;
+import io.raftkit.runtime.apply.StateReplacer;
 import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
@@ -31,21 +32,28 @@ public final class SnapshotInstaller {
     private final Durability durability;
     private final SnapshotReceiver receiver;
     private final Applier applier;
+    private final StateReplacer replacer;
     private final Inbox inbox;
     private final NodeSettings settings;
 
     /** The last offer that was refused; null if none was. */
     private volatile Effect.@Nullable FetchSnapshot refused;
 
-    /** The last index of the latest snapshot that was passed to {@link Applier#restoreAheadOfLog}. */
+    /** The last index of the latest snapshot that was passed to {@link StateReplacer#restoreAheadOfLog}. */
     private volatile long restoring;
 
     @Inject
     SnapshotInstaller(
-            Durability durability, SnapshotReceiver receiver, Applier applier, Inbox inbox, NodeSettings settings) {
+            Durability durability,
+            SnapshotReceiver receiver,
+            Applier applier,
+            StateReplacer replacer,
+            Inbox inbox,
+            NodeSettings settings) {
         this.durability = durability;
         this.receiver = receiver;
         this.applier = applier;
+        this.replacer = replacer;
         this.inbox = inbox;
         this.settings = settings;
     }
@@ -87,7 +95,7 @@ public final class SnapshotInstaller {
         }
         if (index > restoring) { // otherwise this is a repeated offer, whose restore has already begun
             restoring = index;
-            applier.restoreAheadOfLog(received.snapshot(), () -> inbox.offer(received));
+            replacer.restoreAheadOfLog(received.snapshot(), () -> inbox.offer(received));
         }
         return true;
     }

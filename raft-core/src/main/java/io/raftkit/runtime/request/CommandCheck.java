@@ -26,13 +26,13 @@ public final class CommandCheck {
     private final NodeSettings settings;
     private final CommandLimit limit;
     private final StateMachine machine;
-    private final RoutingGuard names;
+    private final RoutingGuard routingGuard;
 
     public CommandCheck(NodeSettings settings, CommandLimit limit, ApplicationState application) {
         this.settings = settings;
         this.limit = limit;
         this.machine = application.machine();
-        this.names = application.names();
+        this.routingGuard = application.routingGuard();
     }
 
     /** Throws an exception if the command is longer than the user or the transport allows. */
@@ -111,12 +111,12 @@ public final class CommandCheck {
      * find out, and the command fails with an error that sessions retry.
      */
     private void requireNames(Bytes command, StartedNode node) {
-        if (!names.areKnown()) {
+        if (!routingGuard.areKnown()) {
             var unused = node.reads().readAt(0, RoutingGuard.PROBE);
             throw new NotLeaderException(
                     settings + " does not know yet whether its state machine routes commands by name: try again", null);
         }
-        names.requireFor(command);
+        routingGuard.requireFor(command);
     }
 
     /**
@@ -125,11 +125,11 @@ public final class CommandCheck {
      */
     private void requireInForce(MachinePrefix address, StartedNode node, boolean isOfSession) {
         NodeStatus status = node.status();
-        if (!names.mayBeMissing(address, status.configuration().levels().application())) {
+        if (!routingGuard.mayBeMissing(address, status.configuration().levels().application())) {
             return;
         }
         if (node.rollout().isUndecided(status, isOfSession)
-                && !names.mayBeMissing(address, settings.levels().application())) {
+                && !routingGuard.mayBeMissing(address, settings.levels().application())) {
             throw new NotLeaderException(cannotTell(status) + "all members have " + address.name(), null);
         }
         throw new InvalidRequestException(address.missing());

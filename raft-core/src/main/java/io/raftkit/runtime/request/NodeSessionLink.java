@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 
 /** How a session reaches the cluster through a node in its own process. Its timers run on the node's bulk loop. */
 public final class NodeSessionLink implements SessionLink, SessionOpenLimiter.Owner, LeaderAwareLink {
-    private final SessionOpenLimiter openings = new SessionOpenLimiter(this);
+    private final SessionOpenLimiter openLimiter = new SessionOpenLimiter(this);
     private final NodeSettings settings;
     private final CommandLimit commandLimit;
     private final Lifecycle lifecycle;
@@ -134,6 +134,6 @@ public final class NodeSessionLink implements SessionLink, SessionOpenLimiter.Ow
 
     @Override
     public SessionOpenLimiter openings() {
-        return openings;
+        return openLimiter;
     }
 }

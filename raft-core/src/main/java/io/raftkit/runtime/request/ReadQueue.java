@@ -42,7 +42,7 @@ public final class ReadQueue implements RiskSource {
     private final NodeSettings settings;
     private final EventLoop apply;
     private final StateMachine machine;
-    private final RoutingGuard names;
+    private final RoutingGuard routingGuard;
     private final Lifecycle lifecycle;
     private final ConditionTracker condition;
     private final Backlog backlog;
@@ -82,7 +82,7 @@ public final class ReadQueue implements RiskSource {
         this.settings = settings;
         this.apply = loops.apply();
         this.machine = application.machine();
-        this.names = application.names();
+        this.routingGuard = application.routingGuard();
         this.lifecycle = lifecycle;
         this.condition = condition;
         this.backlog = Backlog.ofQueries(settings.config().requestTimeout());
@@ -208,7 +208,7 @@ public final class ReadQueue implements RiskSource {
         read.markBegun(true);
         queryBegunAt.lazySet(now);
         try {
-            names.requireFor(query);
+            routingGuard.requireFor(query);
             QueryCapture<Bytes> capture = machine.captureQuery(query).orElse(null);
             Bytes result = capture == null ? machine.query(query) : null;
             queryBegunAt.lazySet(NO_QUERY); // a callback that blocks is no slow query

@@ -14,9 +14,9 @@ import java.util.UUID;
  * Identifies the node that has committed the state of a {@code DurableStateMachine} to disk.
  *
  * @param incarnation the incarnation of the node's log
- * @param firstState the digest of the node's state before entry 1; empty if that is unknown
+ * @param initialStateDigest the digest of the node's state before entry 1; empty if that is unknown
  */
-public record StateOwner(GroupId group, NodeId node, Incarnation incarnation, Bytes firstState) {
+public record StateOwner(GroupId group, NodeId node, Incarnation incarnation, Bytes initialStateDigest) {
     public StateOwner(GroupId group, NodeId node, Incarnation incarnation) {
         this(group, node, incarnation, Bytes.EMPTY);
     }
@@ -30,8 +30,8 @@ public record StateOwner(GroupId group, NodeId node, Incarnation incarnation, By
         target.writeUTF(node.value());
         target.writeLong(incarnation.value().getMostSignificantBits());
         target.writeLong(incarnation.value().getLeastSignificantBits());
-        target.writeByte(firstState.length());
-        target.write(firstState.toByteArray());
+        target.writeByte(initialStateDigest.length());
+        target.write(initialStateDigest.toByteArray());
     }
 
     static StateOwner readFrom(DataInputStream source) throws IOException {

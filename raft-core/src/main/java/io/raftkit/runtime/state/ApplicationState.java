@@ -37,7 +37,7 @@ public final class ApplicationState implements RiskSource {
     /** The named state machines of each {@code StateMachines} in {@link #layers}. */
     private final List<NamedMachines> named;
 
-    private final RoutingGuard names;
+    private final RoutingGuard routingGuard;
 
     private ApplicationState(StateMachine machine, @Nullable DurableStateMachine durable) {
         this.machine = machine;
@@ -50,7 +50,7 @@ public final class ApplicationState implements RiskSource {
         }
         this.layers = stack.layers(Object.class);
         this.named = stack.named();
-        this.names = new RoutingGuard(machine, named, stack.mayHideLayers());
+        this.routingGuard = new RoutingGuard(machine, named, stack.mayHideLayers());
     }
 
     /**
@@ -93,8 +93,8 @@ public final class ApplicationState implements RiskSource {
     }
 
     /** The guard that checks whether a request addressed to a named state machine can be routed. */
-    public RoutingGuard names() {
-        return names;
+    public RoutingGuard routingGuard() {
+        return routingGuard;
     }
 
     /** Whether the state outlasts a restart, so that commits of it, not snapshots, let the node compact its log. */
@@ -159,6 +159,7 @@ public final class ApplicationState implements RiskSource {
 
     @Override
     public List<Risk> risks() {
-        return Stream.concat(stack.risks().stream(), names.risks().stream()).toList();
+        return Stream.concat(stack.risks().stream(), routingGuard.risks().stream())
+                .toList();
     }
 }

@@ -31,6 +31,7 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaConstructor;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.domain.JavaType;
@@ -97,6 +98,15 @@ class ArchitectureTest {
     private static final Pattern BANNED_NAME = Pattern.compile(
             "(?:Abstract|Base|Default)(?:[A-Z].*)?|.*(?:Impl|Manager|Helper|Utils?|Abstract|Default|Base|Data|Info)");
 
+    private static final int MAX_CONSTRUCTOR_PARAMETERS = 14;
+
+    /** The classes above that limit, with their number of parameters. Never add an entry or raise a number. */
+    private static final Map<String, Integer> LONG_CONSTRUCTORS = Map.of(
+            "io.raftkit.bench.compare.measurement.Measurement", 18,
+            "io.raftkit.coordination.spring.CoordinationProperties", 30,
+            "io.raftkit.runtime.MessageDispatcher", 16,
+            "io.raftkit.runtime.node.NodeSettings", 16);
+
     @ParameterizedTest
     @MethodSource("io.raftkit.system.structure.Layer#all")
     void layerUsesOnlyAllowedLayers(Layer layer) {
@@ -156,6 +166,39 @@ class ArchitectureTest {
                 .ignoreDependency(
                         resideInAPackage(ROOT + ".bench.compare.."), resideInAPackage(ROOT + ".bench.compare"))
                 .check(OURS);
+    }
+
+    /** Limits coupling. Records count too, so that they cannot hide parameters. Constructors of the API are released. */
+    @Test
+    void internalConstructorsHaveFewParameters() {
+        Map<String, Integer> tooLong = new TreeMap<>();
+        for (JavaClass type : OURS) {
+            for (JavaConstructor constructor : type.getConstructors()) {
+                boolean isReleased = isApi(type) && constructor.getModifiers().contains(JavaModifier.PUBLIC);
+                int count = constructor.getRawParameterTypes().size();
+                if (count > MAX_CONSTRUCTOR_PARAMETERS && !isReleased) {
+                    tooLong.merge(type.getName(), count, Math::max);
+                }
+            }
+        }
+        assertThat(tooLong)
+                .as(
+                        "Constructors with more than %d parameters. For a new or longer one, split its class by"
+                                + " job; for one that is shorter or gone, update LONG_CONSTRUCTORS",
+                        MAX_CONSTRUCTOR_PARAMETERS)
+                .isEqualTo(LONG_CONSTRUCTORS);
+    }
+
+    /** The two layers share only packages of the API, so each has its own constant. */
+    @Test
+    void storeAndRuntimeAgreeOnAmpleFreeSpace() throws ReflectiveOperationException {
+        assertThat(ampleBytesOf(".store.SharedReports")).isEqualTo(ampleBytesOf(".runtime.snapshot.StateCommitter"));
+    }
+
+    private static long ampleBytesOf(String type) throws ReflectiveOperationException {
+        var constant = Class.forName(ROOT + type).getDeclaredField("AMPLE_BYTES");
+        constant.setAccessible(true);
+        return constant.getLong(null);
     }
 
     @Test

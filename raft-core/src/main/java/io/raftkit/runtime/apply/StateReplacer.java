@@ -1,0 +1,171 @@
+package io.raftkit.runtime.apply;
+
+import io.raftkit.error.StorageException;
+import io.raftkit.model.Snapshot;
+import io.raftkit.runtime.node.Lifecycle;
+import io.raftkit.runtime.node.NodeLog;
+import io.raftkit.runtime.node.NodeLoops;
+import io.raftkit.runtime.node.NodeScope;
+import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.snapshot.Checkpoint;
+import io.raftkit.runtime.snapshot.RestoreRetry;
+import io.raftkit.runtime.snapshot.StateCommitter;
+import io.raftkit.runtime.state.ConditionTracker;
+import jakarta.inject.Inject;
+import jakarta.inject.Provider;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a snapshot or the {@link Checkpoint} replaces the state, and lets the {@link SnapshotRestorer}
+ * restore it on the apply loop.
+ *
+ * <p>This class and the {@link Applier} take turns: the applier asks for a restore when it cannot continue with the
+ * log, and each restore schedules the applier again.
+ */
+@NodeScope
+public final class StateReplacer {
+    private final NodeSettings settings;
+    private final NodeLog log;
+    private final ApplyCursor cursor;
+    private final SnapshotRestorer restorer;
+    private final RestoreRetry retry;
+    private final Checkpoint checkpoint;
+    private final ConditionTracker condition;
+    private final StateCommitter committer;
+    private final ApplyNotifier notifier;
+    private final Provider<Applier> applier;
+    private final Lifecycle lifecycle;
+    private final NodeLoops loops;
+
+    private boolean hasTriedCheckpoint;
+
+    @Inject
+    StateReplacer(
+            NodeSettings settings,
+            NodeLog log,
+            ApplyCursor cursor,
+            SnapshotRestorer restorer,
+            RestoreRetry retry,
+            Checkpoint checkpoint,
+            ConditionTracker condition,
+            StateCommitter committer,
+            ApplyNotifier notifier,
+            Provider<Applier> applier,
+            Lifecycle lifecycle,
+            NodeLoops loops) {
+        this.settings = settings;
+        this.log = log;
+        this.cursor = cursor;
+        this.restorer = restorer;
+        this.retry = retry;
+        this.checkpoint = checkpoint;
+        this.condition = condition;
+        this.committer = committer;
+        this.notifier = notifier;
+        this.applier = applier;
+        this.lifecycle = lifecycle;
+        this.loops = loops;
+    }
+
+    /** Replaces the state by the snapshot's on the apply loop, unless the state has already reached its index. */
+    public void install(Snapshot snapshot) {
+        cursor.commitTo(snapshot.index());
+        loops.apply().execute(lifecycle.guard(() -> retry.run(() -> restore(snapshot))));
+    }
+
+    /**
+     * Restores a received snapshot that the core does not know yet. When {@code done} runs, a state on disk has made
+     * the restored state durable. The leader offers only snapshots of committed entries.
+     */
+    public void restoreAheadOfLog(Snapshot snapshot, Runnable done) {
+        loops.apply()
+                .execute(lifecycle.guard(() -> retry.run(() -> {
+                    restore(snapshot);
+                    if (cursor.lastApplied() >= snapshot.index()) {
+                        done.run();
+                    }
+                })));
+    }
+
+    /**
+     * Restores another member's snapshot, unless the state is newer already. Passes false to {@code done} only if a
+     * newer snapshot has replaced this one in the store.
+     */
+    public void rebuild(Snapshot snapshot, Consumer<Boolean> done) {
+        retry.run(() -> done.accept(snapshot.index() < cursor.lastApplied() || replaceState(snapshot, true)));
+    }
+
+    /** Whether this node has the entries of a snapshot durably, and knows that they are committed. */
+    public boolean isInLog(Snapshot snapshot) {
+        return snapshot.index() <= cursor.commitIndex() && committer.isLogDurableTo(snapshot.index());
+    }
+
+    /**
+     * The highest index among the last applied entry, the snapshot or state that the node started from, and its latest
+     * stored snapshot.
+     */
+    public long newestOwnIndex() {
+        return Math.max(
+                Math.max(cursor.lastApplied(), condition.startIndex()),
+                restorer.latest().map(Snapshot::index).orElse(0L));
+    }
+
+    /** Restores the {@link Checkpoint} instead of the node's {@code own} snapshot, if any. Returns whether it did. */
+    boolean startsFromCheckpoint(@Nullable Snapshot own) {
+        if (cursor.lastApplied() > 0
+                || hasTriedCheckpoint
+                || checkpoint.usableIndex() <= (own == null ? 0 : own.index())) {
+            return false;
+        }
+        hasTriedCheckpoint = true;
+        return restorer.restoreCheckpoint(own, saved -> continueAfter(saved, checkpoint.lastEvent()));
+    }
+
+    /** Restores the received snapshot that has replaced the next entry in the log. */
+    void restoreCompacted() {
+        if (!log.isCompacted(cursor.lastApplied() + 1)) {
+            throw new StorageException(
+                    settings + ": entry " + (cursor.lastApplied() + 1) + " is committed but not in the log store");
+        }
+        restoreLatest();
+    }
+
+    void restoreLatest() {
+        retry.run(() -> {
+            if (condition.now().isRestoring()
+                    || log.isCompacted(cursor.lastApplied() + 1)) { // a retry may come too late
+                restorer.latest()
+                        .filter(snapshot -> snapshot.index() <= cursor.commitIndex())
+                        .ifPresent(this::restore);
+            }
+        });
+    }
+
+    private void restore(Snapshot snapshot) {
+        if (snapshot.index() <= cursor.lastApplied()) {
+            return;
+        }
+        if (restorer.isSkipped(snapshot)) {
+            return;
+        }
+        if (cursor.lastApplied() == 0 && restorer.resumes(snapshot)) {
+            continueAfter(snapshot, snapshot.index());
+        } else if (!restorer.isOwn(snapshot) || !startsFromCheckpoint(snapshot)) {
+            replaceState(snapshot, !restorer.isOwn(snapshot));
+        }
+    }
+
+    private boolean replaceState(Snapshot snapshot, boolean isOfPeer) {
+        boolean isReplaced =
+                restorer.restore(snapshot, isOfPeer, restored -> continueAfter(restored, restored.index()));
+        applier.get().schedule();
+        return isReplaced;
+    }
+
+    private void continueAfter(Snapshot snapshot, long lastEvent) {
+        cursor.skipTo(snapshot);
+        notifier.restored(snapshot, lastEvent);
+        applier.get().schedule();
+    }
+}
