@@ -12,6 +12,8 @@ import io.raftkit.runtime.request.PendingChanges;
 import io.raftkit.runtime.request.PendingProposals;
 import io.raftkit.runtime.request.PendingReads;
 import jakarta.inject.Inject;
+import java.util.List;
+import java.util.function.Consumer;
 
 /** Passes each effect of the core to the part of the node that performs it. On the raft loop. */
 @NodeScope
@@ -29,6 +31,7 @@ final class EffectPerformer implements Effect.Visitor {
     private final ServiceProbe probe;
     private final Transitions transitions;
     private final EventReporter reporter;
+    private final Consumer<List<Effect>> perform = this::perform;
 
     /** The index of the latest {@link Effect.Commit}. */
     private long committed;
@@ -63,14 +66,22 @@ final class EffectPerformer implements Effect.Visitor {
         this.reporter = reporter;
     }
 
+    /** Performs the effects of the step that the core has just made, in order. */
+    void perform(List<Effect> effects) {
+        reads.useLease(core.readLease()); // before any effect becomes visible
+        for (Effect effect : effects) {
+            effect.accept(this);
+        }
+    }
+
     @Override
     public void persist(Effect.Persist effect) {
-        log.persist(effect);
+        log.persist(effect, perform);
     }
 
     @Override
     public void resetLog(Effect.ResetLog effect) {
-        log.resetLog(effect);
+        log.resetLog(effect, perform);
     }
 
     @Override
@@ -91,7 +102,7 @@ final class EffectPerformer implements Effect.Visitor {
 
     @Override
     public void installSnapshot(Effect.InstallSnapshot effect) {
-        replacer.install(effect.snapshot());
+        replacer.install(effect.snapshot(), applier::schedule);
     }
 
     @Override

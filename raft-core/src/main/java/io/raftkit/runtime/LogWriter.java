@@ -1,6 +1,8 @@
 package io.raftkit.runtime;
 
 import io.raftkit.consensus.Effect;
+import io.raftkit.consensus.Input;
+import io.raftkit.consensus.RaftCore;
 import io.raftkit.model.LogEntry;
 import io.raftkit.runtime.health.Gauges;
 import io.raftkit.runtime.health.ServiceProbe;
@@ -8,6 +10,7 @@ import io.raftkit.runtime.node.GroupWatch;
 import io.raftkit.runtime.node.HeapBytes;
 import io.raftkit.runtime.node.HostServices;
 import io.raftkit.runtime.node.Inbox;
+import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.Measurements;
 import io.raftkit.runtime.node.NodeLog;
 import io.raftkit.runtime.node.NodeLoops;
@@ -15,15 +18,15 @@ import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.NodeObserver.Stage;
 import jakarta.inject.Inject;
-import jakarta.inject.Provider;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /**
  * Performs the effects that change the log, and reports each write to the core when it is durable or has failed.
  *
- * <p>A failure bypasses the inbox, because the core must see it just before the node stops. So this class calls back
- * the {@link RaftLoop}, which depends on it.
+ * <p>A failure bypasses the inbox, because the core must see it just before the node stops. The effects of that
+ * last step go to the parameter {@code perform}.
  */
 @NodeScope
 final class LogWriter {
@@ -33,7 +36,8 @@ final class LogWriter {
     private final ServiceProbe probe;
     private final Measurements measurements;
     private final Transitions transitions;
-    private final Provider<RaftLoop> raftLoop;
+    private final RaftCore core;
+    private final Lifecycle lifecycle;
     private final GroupWatch watch;
     private final EventLoop raft;
 
@@ -45,7 +49,8 @@ final class LogWriter {
             ServiceProbe probe,
             Measurements measurements,
             Transitions transitions,
-            Provider<RaftLoop> raftLoop,
+            RaftCore core,
+            Lifecycle lifecycle,
             HostServices hosting,
             NodeLoops loops) {
         this.log = log;
@@ -54,29 +59,32 @@ final class LogWriter {
         this.probe = probe;
         this.measurements = measurements;
         this.transitions = transitions;
-        this.raftLoop = raftLoop;
+        this.core = core;
+        this.lifecycle = lifecycle;
         this.watch = hosting.watch();
         this.raft = loops.raft();
     }
 
-    void persist(Effect.Persist effect) {
+    void persist(Effect.Persist effect, Consumer<List<Effect>> perform) {
         gauges.appended(effect.entries());
         CompletionStage<Void> write = log.write(effect);
         reportWhenDurable(
                 measurements.isObserved() ? measured(write, effect.entries()) : write,
                 effect.sequence(),
-                HeapBytes.of(effect.entries()));
+                HeapBytes.of(effect.entries()),
+                perform);
     }
 
-    void resetLog(Effect.ResetLog effect) {
-        reportWhenDurable(log.reset(effect.lastIncluded()), effect.sequence(), 0);
+    void resetLog(Effect.ResetLog effect, Consumer<List<Effect>> perform) {
+        reportWhenDurable(log.reset(effect.lastIncluded()), effect.sequence(), 0, perform);
     }
 
     void compact(Effect.Compact effect) {
         log.compact(effect.upTo());
     }
 
-    private void reportWhenDurable(CompletionStage<Void> write, long sequence, long bytes) {
+    private void reportWhenDurable(
+            CompletionStage<Void> write, long sequence, long bytes, Consumer<List<Effect>> perform) {
         inbox.writing(bytes);
         probe.writing(sequence);
         var unused = write.whenComplete((done, failure) -> {
@@ -86,9 +94,17 @@ final class LogWriter {
                 probe.written(sequence);
                 watch.written();
             } else {
-                raftLoop.get().writeFailed(failure);
+                writeFailed(failure, perform);
             }
         });
+    }
+
+    /** Tells the core that a log write has failed, so that a leader can transfer leadership. Then fails the node. */
+    private void writeFailed(Throwable failure, Consumer<List<Effect>> perform) {
+        raft.execute(lifecycle.guard(() -> {
+            perform.accept(core.step(new Input.WriteFailed(), raft.clocks()));
+            lifecycle.fail(failure);
+        }));
     }
 
     private CompletionStage<Void> measured(CompletionStage<Void> write, List<LogEntry> entries) {

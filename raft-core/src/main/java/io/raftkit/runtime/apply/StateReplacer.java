@@ -12,7 +12,6 @@ import io.raftkit.runtime.snapshot.RestoreRetry;
 import io.raftkit.runtime.snapshot.StateCommitter;
 import io.raftkit.runtime.state.ConditionTracker;
 import jakarta.inject.Inject;
-import jakarta.inject.Provider;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Decides whether a snapshot or the {@link Checkpoint} replaces the state, and lets the {@link SnapshotRestorer}
  * restore it on the apply loop.
  *
- * <p>This class and the {@link Applier} take turns: the applier asks for a restore when it cannot continue with the
- * log, and each restore schedules the applier again.
+ * <p>The parameter {@code resume} schedules the {@link Applier}, which continues with the log after a restore.
  */
 @NodeScope
 public final class StateReplacer {
@@ -34,7 +32,6 @@ public final class StateReplacer {
     private final ConditionTracker condition;
     private final StateCommitter committer;
     private final ApplyNotifier notifier;
-    private final Provider<Applier> applier;
     private final Lifecycle lifecycle;
     private final NodeLoops loops;
 
@@ -51,7 +48,6 @@ public final class StateReplacer {
             ConditionTracker condition,
             StateCommitter committer,
             ApplyNotifier notifier,
-            Provider<Applier> applier,
             Lifecycle lifecycle,
             NodeLoops loops) {
         this.settings = settings;
@@ -63,25 +59,24 @@ public final class StateReplacer {
         this.condition = condition;
         this.committer = committer;
         this.notifier = notifier;
-        this.applier = applier;
         this.lifecycle = lifecycle;
         this.loops = loops;
     }
 
     /** Replaces the state by the snapshot's on the apply loop, unless the state has already reached its index. */
-    public void install(Snapshot snapshot) {
+    public void install(Snapshot snapshot, Runnable resume) {
         cursor.commitTo(snapshot.index());
-        loops.apply().execute(lifecycle.guard(() -> retry.run(() -> restore(snapshot))));
+        loops.apply().execute(lifecycle.guard(() -> retry.run(() -> restore(snapshot, resume))));
     }
 
     /**
      * Restores a received snapshot that the core does not know yet. When {@code done} runs, a state on disk has made
      * the restored state durable. The leader offers only snapshots of committed entries.
      */
-    public void restoreAheadOfLog(Snapshot snapshot, Runnable done) {
+    public void restoreAheadOfLog(Snapshot snapshot, Runnable resume, Runnable done) {
         loops.apply()
                 .execute(lifecycle.guard(() -> retry.run(() -> {
-                    restore(snapshot);
+                    restore(snapshot, resume);
                     if (cursor.lastApplied() >= snapshot.index()) {
                         done.run();
                     }
@@ -92,8 +87,8 @@ public final class StateReplacer {
      * Restores another member's snapshot, unless the state is newer already. Passes false to {@code done} only if a
      * newer snapshot has replaced this one in the store.
      */
-    public void rebuild(Snapshot snapshot, Consumer<Boolean> done) {
-        retry.run(() -> done.accept(snapshot.index() < cursor.lastApplied() || replaceState(snapshot, true)));
+    public void rebuild(Snapshot snapshot, Runnable resume, Consumer<Boolean> done) {
+        retry.run(() -> done.accept(snapshot.index() < cursor.lastApplied() || replaceState(snapshot, true, resume)));
     }
 
     /** Whether this node has the entries of a snapshot durably, and knows that they are committed. */
@@ -112,37 +107,37 @@ public final class StateReplacer {
     }
 
     /** Restores the {@link Checkpoint} instead of the node's {@code own} snapshot, if any. Returns whether it did. */
-    boolean startsFromCheckpoint(@Nullable Snapshot own) {
+    boolean startsFromCheckpoint(@Nullable Snapshot own, Runnable resume) {
         if (cursor.lastApplied() > 0
                 || hasTriedCheckpoint
                 || checkpoint.usableIndex() <= (own == null ? 0 : own.index())) {
             return false;
         }
         hasTriedCheckpoint = true;
-        return restorer.restoreCheckpoint(own, saved -> continueAfter(saved, checkpoint.lastEvent()));
+        return restorer.restoreCheckpoint(own, saved -> continueAfter(saved, checkpoint.lastEvent(), resume));
     }
 
     /** Restores the received snapshot that has replaced the next entry in the log. */
-    void restoreCompacted() {
+    void restoreCompacted(Runnable resume) {
         if (!log.isCompacted(cursor.lastApplied() + 1)) {
             throw new StorageException(
                     settings + ": entry " + (cursor.lastApplied() + 1) + " is committed but not in the log store");
         }
-        restoreLatest();
+        restoreLatest(resume);
     }
 
-    void restoreLatest() {
+    void restoreLatest(Runnable resume) {
         retry.run(() -> {
             if (condition.now().isRestoring()
                     || log.isCompacted(cursor.lastApplied() + 1)) { // a retry may come too late
                 restorer.latest()
                         .filter(snapshot -> snapshot.index() <= cursor.commitIndex())
-                        .ifPresent(this::restore);
+                        .ifPresent(snapshot -> restore(snapshot, resume));
             }
         });
     }
 
-    private void restore(Snapshot snapshot) {
+    private void restore(Snapshot snapshot, Runnable resume) {
         if (snapshot.index() <= cursor.lastApplied()) {
             return;
         }
@@ -150,22 +145,22 @@ public final class StateReplacer {
             return;
         }
         if (cursor.lastApplied() == 0 && restorer.resumes(snapshot)) {
-            continueAfter(snapshot, snapshot.index());
-        } else if (!restorer.isOwn(snapshot) || !startsFromCheckpoint(snapshot)) {
-            replaceState(snapshot, !restorer.isOwn(snapshot));
+            continueAfter(snapshot, snapshot.index(), resume);
+        } else if (!restorer.isOwn(snapshot) || !startsFromCheckpoint(snapshot, resume)) {
+            replaceState(snapshot, !restorer.isOwn(snapshot), resume);
         }
     }
 
-    private boolean replaceState(Snapshot snapshot, boolean isOfPeer) {
+    private boolean replaceState(Snapshot snapshot, boolean isOfPeer, Runnable resume) {
         boolean isReplaced =
-                restorer.restore(snapshot, isOfPeer, restored -> continueAfter(restored, restored.index()));
-        applier.get().schedule();
+                restorer.restore(snapshot, isOfPeer, restored -> continueAfter(restored, restored.index(), resume));
+        resume.run();
         return isReplaced;
     }
 
-    private void continueAfter(Snapshot snapshot, long lastEvent) {
+    private void continueAfter(Snapshot snapshot, long lastEvent, Runnable resume) {
         cursor.skipTo(snapshot);
         notifier.restored(snapshot, lastEvent);
-        applier.get().schedule();
+        resume.run();
     }
 }

@@ -95,7 +95,7 @@ public final class SnapshotInstaller {
         }
         if (index > restoring) { // otherwise this is a repeated offer, whose restore has already begun
             restoring = index;
-            replacer.restoreAheadOfLog(received.snapshot(), () -> inbox.offer(received));
+            replacer.restoreAheadOfLog(received.snapshot(), applier::schedule, () -> inbox.offer(received));
         }
         return true;
     }
