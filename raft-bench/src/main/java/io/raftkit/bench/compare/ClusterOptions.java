@@ -20,7 +20,8 @@ final class ClusterOptions {
             defaultValue = "raftkit",
             description = "Libraries, separated by commas: raftkit, raftkit-nonblocking, raftkit-no-snapshots,"
                     + " raftkit-session, raftkit-client, raftkit-disk; whole servers: raftkit-server (bytes),"
-                    + " raftkit-json, raftkit-protobuf; only with --clients: etcd, echo."
+                    + " raftkit-json, raftkit-protobuf; the tutorial's bank: raftkit-bank,"
+                    + " raftkit-bank-shared, raftkit-bank-parallel; only with --clients: etcd, echo."
                     + " NAME@JAR takes RaftKit from the raft-bench.jar of another build.")
     Names contenders;
 

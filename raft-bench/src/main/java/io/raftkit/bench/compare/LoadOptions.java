@@ -26,7 +26,7 @@ final class LoadOptions {
     @Mixin
     ClusterOptions cluster;
 
-    @Option(names = "--keys", paramLabel = "N", description = "Number of keys.")
+    @Option(names = "--keys", paramLabel = "N", description = "Number of keys, or accounts of the bank.")
     int keys = 10_000;
 
     @Option(names = "--random-keys", description = "Picks keys at random, not in ascending order.")

@@ -147,6 +147,11 @@ public final class OtherBuild implements RaftLibrary {
     }
 
     @Override
+    public List<String> jvmOptions() {
+        return library.jvmOptions();
+    }
+
+    @Override
     public boolean hasGroups() {
         return library.hasGroups();
     }

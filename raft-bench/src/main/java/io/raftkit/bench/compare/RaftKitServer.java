@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * RaftKit as the tutorial runs it: a whole server with default settings, a client port, HTTP and metrics. Each remote
+ * A whole RaftKit server with default settings, a client port, HTTP and metrics. Each remote
  * client has a session. Within the leader's process, typed commands (JSON or protobuf) also use a session, but plain
  * bytes are proposed without one.
  *
@@ -26,23 +26,23 @@ import org.jspecify.annotations.Nullable;
 public class RaftKitServer implements RemoteLibrary {
     private final String name;
     private final String commands;
-    private final @Nullable Supplier<RecordStore<?>> format;
+    private final @Nullable Supplier<TypedApplication> factory;
 
     /**
-     * Created at first use, because every run instantiates all libraries. The clients of a process share this store's
+     * Created at first use, because every run instantiates all libraries. The clients of a process share its
      * codec.
      */
-    private @Nullable RecordStore<?> records;
+    private @Nullable TypedApplication application;
 
     /** Creates the variant whose commands are plain bytes. */
     public RaftKitServer() {
         this("raftkit-server", "bytes", null);
     }
 
-    private RaftKitServer(String name, String commands, @Nullable Supplier<RecordStore<?>> format) {
+    RaftKitServer(String name, String commands, @Nullable Supplier<TypedApplication> factory) {
         this.name = name;
         this.commands = commands;
-        this.format = format;
+        this.factory = factory;
     }
 
     /** Commands are records in JSON. */
@@ -88,7 +88,7 @@ public class RaftKitServer implements RemoteLibrary {
 
     @Override
     public Member serve(MemberConfig config, int clientPort) {
-        RecordStore<?> typed = records();
+        TypedApplication typed = application();
         RaftServer server = RaftServer.builder()
                 .id(RaftKitLibrary.id(config.self()).value())
                 .members(RaftKitLibrary.endpoints(config).stream()
@@ -109,7 +109,7 @@ public class RaftKitServer implements RemoteLibrary {
     public Requester connect(MemberConfig server, int clientPort) {
         RaftClient client =
                 RaftClient.connect(RaftKitLibrary.id(server.self()) + "=" + server.host() + ":" + clientPort);
-        RecordStore<?> typed = records();
+        TypedApplication typed = application();
         if (typed != null) {
             return typed.requester(client, client::close);
         }
@@ -117,11 +117,11 @@ public class RaftKitServer implements RemoteLibrary {
         return bytes(command -> session.join().propose(command), client, client::close);
     }
 
-    private @Nullable RecordStore<?> records() {
-        if (records == null && format != null) {
-            records = format.get();
+    private @Nullable TypedApplication application() {
+        if (application == null && factory != null) {
+            application = factory.get();
         }
-        return records;
+        return application;
     }
 
     private static Requester bytes(Function<Bytes, CompletableFuture<?>> propose, RaftAccess access, Runnable onClose) {
@@ -135,6 +135,11 @@ public class RaftKitServer implements RemoteLibrary {
         @Override
         public boolean isLeader() {
             return node.status().isLeader();
+        }
+
+        @Override
+        public void prepare(int keys) {
+            requests.prepare(keys);
         }
 
         @Override

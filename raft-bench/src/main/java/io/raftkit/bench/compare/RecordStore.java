@@ -28,7 +28,8 @@ import java.util.function.ToLongFunction;
  * @param value reads its value
  */
 record RecordStore<C>(
-        Codec<C> commands, BiFunction<Long, String, C> put, ToLongFunction<C> key, Function<C, String> value) {
+        Codec<C> commands, BiFunction<Long, String, C> put, ToLongFunction<C> key, Function<C, String> value)
+        implements TypedApplication {
     static RecordStore<RecordCommand> json() {
         return new RecordStore<>(
                 JsonCodec.of(RecordCommand.class), RecordCommand.Put::new, RecordCommand::key, RecordCommand::value);
@@ -51,7 +52,8 @@ record RecordStore<C>(
         return new Protocol<>(commands, Codec.TEXT, Codec.TEXT);
     }
 
-    StateMachine stateMachine() {
+    @Override
+    public StateMachine stateMachine() {
         KeyValueStateMachine state = new KeyValueStateMachine();
         return protocol().stateMachine(new TypedStateMachine<>() {
             @Override
@@ -80,8 +82,8 @@ record RecordStore<C>(
         });
     }
 
-    /** Creates a requester that sends typed commands through {@code access}. Its first command opens a session. */
-    FutureRequester requester(RaftAccess access, Runnable onClose) {
+    @Override
+    public FutureRequester requester(RaftAccess access, Runnable onClose) {
         TypedClient<C, String, String> client = protocol().client(access);
         return new FutureRequester(
                 command -> client.propose(typed(command)), number -> client.query(Long.toString(number)), () -> {

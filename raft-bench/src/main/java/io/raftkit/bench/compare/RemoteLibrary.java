@@ -14,6 +14,11 @@ public interface RemoteLibrary extends RaftLibrary {
     /** Opens a client with a connection of its own to a running server. It may have many requests in flight. */
     Requester connect(MemberConfig server, int clientPort) throws Exception;
 
+    /** Whether all callers use one client, instead of one each. */
+    default boolean sharesOneClient() {
+        return false;
+    }
+
     @Override
     default boolean worksWith(int clients) {
         return clients > 0;

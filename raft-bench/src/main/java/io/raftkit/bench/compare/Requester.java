@@ -5,6 +5,9 @@ import io.raftkit.bench.cluster.KeyValueMap;
 
 /** Takes requests: the leader in this process, or a client with a connection to it. */
 public interface Requester extends AutoCloseable {
+    /** Creates any state that requests for this number of keys need, unless it exists. Called on one client only. */
+    default void prepare(int keys) {}
+
     /**
      * Proposes a command.
      *

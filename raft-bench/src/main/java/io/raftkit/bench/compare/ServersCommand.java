@@ -4,6 +4,7 @@ import io.raftkit.bench.cluster.ScratchDirectory;
 import io.raftkit.bench.compare.measurement.Machine;
 import io.raftkit.bench.compare.process.ConnectionLoad;
 import io.raftkit.bench.compare.process.ConnectionLoad.Kind;
+import io.raftkit.bench.compare.process.EtcdLibrary;
 import io.raftkit.bench.compare.process.ServerProcesses;
 import io.raftkit.bench.compare.report.ReportTables;
 import io.raftkit.bench.compare.report.RoundStatistics.Spread;
@@ -113,6 +114,7 @@ public final class ServersCommand implements Callable<Integer> {
                         ServerProcesses.etcd(etcdProgram, scratch.path().resolve("etcd"))) {
             ReportTables.conditions(Machine.inspect(scratch.path()))
                     .forEach((name, value) -> System.out.println("- " + name + ": " + value));
+            System.out.println("- peer: " + EtcdLibrary.version(etcdProgram));
             Contender ours = new Contender("RaftKit", raftKit, raftKit.connect(connections, keys, valueBytes));
             Contender other = new Contender("etcd", etcd, etcd.connect(connections, keys, valueBytes));
             System.out.println("\n" + measure(ours, other));

@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 
 /**
  * Figures from the measurements of a {@link Section}: medians over its windows. A figure that was not measured is NaN,
  * or an empty text.
  *
- * @param reports one for each {@link Section.Turn}, that is, for each library in each round
+ * @param reports one for each {@link Section.Round}
  */
 record Figures(List<Report> reports, List<Measurement> measurements) {
     private static final double MICROS_PER_MILLI = 1000;
@@ -38,10 +38,12 @@ record Figures(List<Report> reports, List<Measurement> measurements) {
                         .toList());
     }
 
-    Figures and(Figures others) {
+    /** The figures of the windows with these numbers, both inclusive and counted from 1. */
+    Figures inWindows(int first, int last) {
         return new Figures(
-                Stream.concat(reports.stream(), others.reports.stream()).toList(),
-                Stream.concat(measurements.stream(), others.measurements.stream())
+                reports,
+                measurements.stream()
+                        .filter(each -> each.round() >= first && each.round() <= last)
                         .toList());
     }
 
@@ -53,6 +55,11 @@ record Figures(List<Report> reports, List<Measurement> measurements) {
     /** The figures of one library. */
     Figures only(String contender) {
         return where(scenario -> scenario.contender().equals(contender));
+    }
+
+    /** The figures of all variants of RaftKit. */
+    Figures own() {
+        return where(scenario -> scenario.contender().startsWith("raftkit"));
     }
 
     /** The figures of all libraries other than RaftKit. */
@@ -133,9 +140,17 @@ record Figures(List<Report> reports, List<Measurement> measurements) {
         return lowest(each -> -each.perSecond());
     }
 
-    /** The throughput relative to the fastest of {@code others}. */
+    /**
+     * The throughput of one library at one load, relative to the fastest of {@code others}, which have taken turns
+     * with it: median and range of the ratios of corresponding windows.
+     */
     String relativeTo(Figures others) {
-        return text("%.2f", perSecond() / others.fastest().perSecond());
+        List<Measurement> theirs = others.fastest().measurements;
+        double[] ratios = IntStream.range(0, Math.min(measurements.size(), theirs.size()))
+                .mapToDouble(
+                        i -> measurements.get(i).perSecond() / theirs.get(i).perSecond())
+                .toArray();
+        return ratios.length == 0 ? "" : ReportTables.format("%.2f", Spread.of(ratios));
     }
 
     private String range(String format, ToDoubleFunction<Measurement> value) {

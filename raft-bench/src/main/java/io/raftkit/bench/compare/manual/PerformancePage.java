@@ -21,6 +21,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Fills the template of {@code docs/reference/PERFORMANCE.md}. In it, {@code {{NAME}}} stands for a table or a fact about the
@@ -31,10 +33,11 @@ public final class PerformancePage {
     public static final String CHART = "performance.svg";
 
     private static final String TEMPLATE = "PERFORMANCE.template";
-    private static final String MEASURED_APART = "Measured separately, with `{{shared}}`, on\n{{machine}}.\n"
-            + "A sync took {{sync}} ms, and other load at most {{load}} % of a core.";
-    private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{([a-z.]+)}}");
-    private static final Pattern COMMAND = Pattern.compile("\\{\\{([a-z]+)\\.command}}");
+    private static final String MEASURED_APART =
+            "Measured separately, with {{release}} and `{{shared}}`, on\n{{machine}}.\n"
+                    + "A sync took {{sync}} ms, and other load at most {{load}} % of a core.";
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{([-a-z.]+)}}");
+    private static final Pattern COMMAND = Pattern.compile("\\{\\{([-a-z]+)\\.command}}");
     private static final Pattern CHAPTER = Pattern.compile("(?m)(?=^## )");
     private static final Pattern README_FIGURES =
             Pattern.compile("(?s)(?<=<!-- figures -->).*(?=<!-- end of figures -->)");
@@ -57,9 +60,9 @@ public final class PerformancePage {
         List<Report> reports = new ArrayList<>();
         for (Section section : sections) {
             if (section.hasReport()) {
-                List<Report> turns = results.reports(section);
-                figures.put(section.name(), Figures.of(turns));
-                reports.addAll(turns);
+                List<Report> own = results.reports(section);
+                figures.put(section.name(), Figures.of(own));
+                reports.addAll(own);
             } else {
                 outputs.put(section.name(), results.output(section));
             }
@@ -77,9 +80,12 @@ public final class PerformancePage {
                 .measurements()
                 .isEmpty();
         values.put("chart", hasChart ? "![Writes a second of each library](" + CHART + ")" : "");
-        Figures peers =
-                Figures.of(reports).peers().where(each -> !each.contender().equals("echo"));
-        values.put("versions", String.join("; ", peers.versions()));
+        Figures all = Figures.of(reports);
+        values.put(
+                "versions",
+                Stream.concat(all.peers().versions().stream(), tables.printedPeers())
+                        .collect(Collectors.joining("; ")));
+        values.put("release", String.join(" and ", all.own().versions()));
         knowsMachine = !reports.isEmpty();
         describeMachine(reports);
     }
@@ -104,6 +110,8 @@ public final class PerformancePage {
                 .max()
                 .orElse(0);
         values.put("machine", machines.isEmpty() ? "unknown" : machines.get(0));
+        values.put(
+                "processor", reports.isEmpty() ? "?" : reports.get(0).machine().processor());
         values.put(
                 "cores",
                 reports.isEmpty()

@@ -21,9 +21,10 @@ import java.util.stream.Stream;
 /** The tables of {@code docs/reference/PERFORMANCE.md} and the README, from the results of each {@link Section}. */
 final class PerformanceTables {
     /** The name of each {@link Section} from which the README takes figures. */
-    static final Set<String> IN_README = Set.of("clients", "client", "rivals", "etcd", "writes", "reads", "failover");
+    static final Set<String> IN_README = Set.of("bank", "rivals", "writes", "reads", "failover");
 
     private static final String OWN = "raftkit";
+    private static final String PEER = "- peer: ";
     private static final List<Integer> CONCURRENT = List.of(1, 64, 1024);
     private static final int FAR_MILLIS = 20;
 
@@ -52,6 +53,7 @@ final class PerformanceTables {
     /** The tables of the page, by their names in its template. */
     Map<String, TextTable> all() {
         Map<String, TextTable> tables = new LinkedHashMap<>();
+        tables.put("bank", bank());
         tables.put("writes", writes());
         tables.put("reads", reads("linearizable", of("reads")));
         tables.put("lease", reads("lease", of("lease")));
@@ -96,46 +98,51 @@ final class PerformanceTables {
         return peers.contenders().stream().map(name -> "- " + peers.label(name)).collect(Collectors.joining("\n"));
     }
 
-    private TextTable served() {
-        return new TextTable()
-                .row("way in", "concurrent", "writes/s", "relative", "p99 ms", "CPU µs: leader", "follower", "clients")
-                .row(served("bytes, `propose` in the leader", of("propose"), 64))
-                .row(served("records, one client", of("client"), 64))
-                .row(served("**records, 64 clients**", of("clients"), 64))
-                .row(served("bytes, `propose` in the leader", of("propose"), 1024))
-                .row(served("records, one client", of("client"), 1024))
-                .row(served("protobuf, 64 clients", of("rivals").only("raftkit-protobuf"), 64))
-                .row(served("SOFAJRaft, 64 clients", of("rivals").peers(), 64))
-                .row(served("etcd, 64 clients", of("etcd").only("etcd"), 64))
-                .row(served("Netty echo, 64 clients", of("etcd").only("echo"), 64));
+    /** The peer of the command {@code servers} with its version. That command writes no report. */
+    Stream<String> printedPeers() {
+        return output("servers").filter(line -> line.startsWith(PEER)).map(line -> line.substring(PEER.length()));
     }
 
-    private List<String> served(String name, Figures all, int concurrent) {
-        Figures own = all.at(concurrent);
-        return List.of(
+    private TextTable bank() {
+        Figures large = of("bank-ten-million");
+        return new TextTable()
+                .row("accounts", "writes/s", "p99 ms", "CPU µs: leader", "follower", "client")
+                .row(byRole("100,000", of("bank").at(1024)))
+                .row(byRole("1,000,000", of("bank-million")))
+                .row(byRole("10,000,000", large.only("raftkit-bank")))
+                .row(byRole("10,000,000, parallel collector", large.only("raftkit-bank-parallel")));
+    }
+
+    private TextTable served() {
+        return new TextTable()
+                .row("64 callers", "writes/s", "p99 ms", "CPU µs: leader", "follower", "clients", "relative")
+                .row(served("bank, one shared client", "raftkit-bank-shared"))
+                .row(served("bank, 64 clients", "raftkit-bank"))
+                .row(served("hash map, 64 clients", "raftkit-json"))
+                .row(served("SOFAJRaft: hash map, 64 clients", "jraft-rpc"));
+    }
+
+    private List<String> served(String name, String contender) {
+        Figures own = of("rivals").only(contender);
+        return byRole(name, own, own.relativeTo(of("rivals").peers()));
+    }
+
+    private static List<String> byRole(String name, Figures own, String... more) {
+        Stream<String> cells = Stream.of(
                 name,
-                String.valueOf(concurrent),
                 own.rate(),
-                own.relativeTo(of("propose").at(concurrent)),
                 own.p99(),
                 own.cpu(CpuByRole::leader),
-                own.contenders().contains("echo") ? "" : own.cpu(CpuByRole::follower),
+                own.cpu(CpuByRole::follower),
                 own.cpu(CpuByRole::clients));
+        return Stream.concat(cells, Stream.of(more)).toList();
     }
 
     private TextTable latency() {
         TextTable table = new TextTable().row("load", "writes/s", "p50 ms", "p99 ms", "p99.9 ms");
-        for (String section : List.of("clients", "latency")) {
-            for (int percent : new int[] {50, 80}) {
-                Figures own = of(section).where(scenario -> scenario.percentOfCapacity() == percent);
-                String name = section.equals("clients") ? "records, 64 clients, " : "engine, ";
-                table.row(
-                        name + percent + " %",
-                        own.rate(),
-                        own.millis(Latency::p50),
-                        own.p99(),
-                        own.millis(Latency::p999));
-            }
+        for (int percent : new int[] {50, 80}) {
+            Figures own = of("bank").where(scenario -> scenario.percentOfCapacity() == percent);
+            table.row(percent + " %", own.rate(), own.millis(Latency::p50), own.p99(), own.millis(Latency::p999));
         }
         return table;
     }
@@ -145,11 +152,6 @@ final class PerformanceTables {
         TextTable table = new TextTable().row(row("writes/s; concurrent:", String::valueOf));
         addRates(table, writes);
         return table.row(row(
-                        "**relative to the best peer**",
-                        count -> writes.only(OWN)
-                                .at(count)
-                                .relativeTo(writes.peers().at(count))))
-                .row(row(
                         "p99 ms: `raftkit`", count -> writes.only(OWN).at(count).p99()))
                 .row(row(
                         "p99 ms: best peer",
@@ -169,6 +171,9 @@ final class PerformanceTables {
         for (String name : all.contenders()) {
             table.row(row("`" + name + "`", count -> all.only(name).at(count).rate()));
         }
+        table.row(row(
+                "**relative to the best peer**",
+                count -> all.only(OWN).at(count).relativeTo(all.peers().at(count))));
     }
 
     private static List<String> row(String name, IntFunction<String> cell) {
@@ -193,9 +198,24 @@ final class PerformanceTables {
 
     private TextTable state() {
         Figures state = of("state");
-        TextTable table = new TextTable().row("library", "writes/s", "p99 ms", "CPU µs");
-        state.contenders().forEach(name -> table.row(costs(state.label(name), state.only(name))));
-        return table;
+        return new TextTable()
+                .row("state", "windows 1-3: writes/s", "relative", "windows 7-9: writes/s", "relative", "p99 ms")
+                .row(growing("RocksDB", state.only("raftkit-rocksdb"), state.peers()))
+                .row(growing("MapDB", state.only("raftkit-disk"), state.peers()))
+                .row(growing("SOFAJRaft on RocksDB", state.peers(), state.peers()))
+                .row(growing("MapDB, alone and without pauses", of("state-alone"), Figures.of(List.of())));
+    }
+
+    private static List<String> growing(String name, Figures own, Figures peer) {
+        Figures early = own.inWindows(1, 3);
+        Figures late = own.inWindows(7, 9);
+        return List.of(
+                name,
+                early.rate(),
+                early.relativeTo(peer.inWindows(1, 3)),
+                late.rate(),
+                late.relativeTo(peer.inWindows(7, 9)),
+                own.p99());
     }
 
     private TextTable groups() {
@@ -245,19 +265,19 @@ final class PerformanceTables {
     }
 
     private TextTable readme() {
-        Figures served = of("clients").and(of("rivals").peers()).and(of("etcd").only("etcd"));
+        Figures hashMaps = of("rivals").where(scenario -> !scenario.contender().startsWith("raftkit-bank"));
         double failover = printedNumber("failover", "\\| killed +\\| +\\d+ \\| +(\\d+)");
         return new TextTable()
-                .row("measurement", "RaftKit", "best peer")
-                .row(besidePeer("writes of records, 64 remote clients", served.at(64)))
+                .row("measurement", "RaftKit", "best peer", "ratio in turns")
                 .row(besidePeer(
-                        "writes of records, one remote client, 64 concurrent",
-                        of("client").at(64)))
+                        "the tutorial's bank: one remote client, 1024 concurrent",
+                        of("bank").at(1024)))
+                .row(besidePeer("hash map: 64 remote clients", hashMaps))
                 .row(besidePeer("engine: writes, 64 concurrent", of("writes").at(64)))
                 .row(besidePeer("engine: writes, 1024 concurrent", of("writes").at(1024)))
                 .row(besidePeer(
                         "engine: linearizable reads, 64 concurrent", of("reads").at(64)))
-                .row("first commit after the leader's process was killed", text("median %.0f ms", failover), "");
+                .row("first commit after the leader's process was killed", text("median %.0f ms", failover), "", "");
     }
 
     private static List<String> besidePeer(String name, Figures all) {
@@ -266,8 +286,8 @@ final class PerformanceTables {
                 .findFirst()
                 .map(version -> withoutRange(best.rate()) + "/s, " + version.split(" ", 2)[0])
                 .orElse("");
-        return List.of(
-                name, rateAndP99(all.where(scenario -> scenario.contender().startsWith(OWN))), peer);
+        Figures own = all.own();
+        return List.of(name, rateAndP99(own), peer, own.relativeTo(best));
     }
 
     private static String rateAndP99(Figures point) {

@@ -15,10 +15,13 @@ import java.util.List;
  */
 public record Section(String name, String command, String brief, List<String> contenders, int rounds) {
     /** Options of all sections in {@link #ALL} that compare libraries. The manual omits them from each command. */
-    static final String SHARED = "--jvm-for workload --windows 3";
+    static final String SHARED = "--jvm-for workload --side-by-side --windows 3";
 
+    private static final String BANK = "--clients 1 --window 4s --keys ";
+    private static final String STATE = "compare --outstanding 64 --value 100 --keys 10000000 --random-keys"
+            + " --jvm-options=-XX:+AlwaysPreTouch --warmup 20s --window 3s --windows 9";
     private static final String SERVED = "compare --value 16 --window 5s ";
-    private static final String ENGINE = "compare --keys 100000 --fill --heap 6g --warmup 45s --window 3s ";
+    private static final String ENGINE = "compare --keys 100000 --fill --heap 4g --warmup 45s --window 3s ";
     private static final String READS = "compare --outstanding 1,64,1024 --window 2s --workloads ";
     private static final int MAX_ROUNDS = 2;
 
@@ -26,15 +29,16 @@ public record Section(String name, String command, String brief, List<String> co
      * All sections of {@code PERFORMANCE.md}, the most important first. One round takes about 45 minutes on two cores.
      */
     public static final List<Section> ALL = List.of(
-            turns("propose", "raftkit-server", SERVED + "--processes --outstanding 64,1024 --warmup 60s"),
-            turns("client", "raftkit-json", SERVED + "--clients 1 --outstanding 64,1024 --warmup 80s"),
+            turns("bank", "raftkit-bank", "latency " + BANK + "100000 --warmup 80s"),
+            turns("bank-million", "raftkit-bank", "compare " + BANK + "1000000 --outstanding 1024 --warmup 80s"),
             turns(
-                    "clients",
-                    "raftkit-json",
-                    "latency --value 16 --window 5s --clients 64 --capacity-outstanding 64 --warmup 85s"),
-            turns("rivals", "raftkit-protobuf,jraft-rpc", SERVED + "--clients 64 --outstanding 64 --warmup 85s"),
-            turns("etcd", "etcd,echo", SERVED + "--clients 64 --outstanding 64 --warmup 20s"),
-            turns("latency", "raftkit", "latency --warmup 48s --window 4s"),
+                    "bank-ten-million",
+                    "raftkit-bank,raftkit-bank-parallel",
+                    "compare " + BANK + "10000000 --outstanding 1024 --heap 2500m --warmup 80s"),
+            turns(
+                    "rivals",
+                    "raftkit-bank-shared,raftkit-bank,raftkit-json,jraft-rpc",
+                    SERVED + "--clients 64 --keys 100000 --outstanding 64 --heap 1g --warmup 85s"),
             once("restart", "restart --warmup 80s", "restart --warmup 1s --window 1s --windows 1 --heap 512m"),
             once(
                     "failover",
@@ -48,11 +52,8 @@ public record Section(String name, String command, String brief, List<String> co
                     "servers",
                     "servers --warmup 60s --window 3s",
                     "servers --warmup 2s --window 1s --rounds 1 --keys 100"),
-            turns(
-                    "state",
-                    "raftkit-rocksdb,raftkit-disk,jraft-rocksdb",
-                    "compare --outstanding 64 --value 100 --keys 10000000 --random-keys"
-                            + " --jvm-options=-XX:+AlwaysPreTouch --warmup 25s --window 4s"),
+            turns("state", "raftkit-rocksdb,raftkit-disk,jraft-rocksdb", STATE),
+            turns("state-alone", "raftkit-disk", STATE),
             turns(
                     "groups",
                     "raftkit",
@@ -85,13 +86,21 @@ public record Section(String name, String command, String brief, List<String> co
                     "raftkit",
                     "--groups 0,1 --idle-groups 1000 --outstanding 1024 --warmup 50s --window 10s"),
             extra("long", "raftkit", "--outstanding 1024 --keys 1000 --heap 512m --warmup 20s --window 60s"),
-            once("join", "join 2048 3", "join 32 1"));
+            once("join", "join 2048 3", "join 32 1"),
+            turns("propose", "raftkit-server", SERVED + "--processes --outstanding 64,1024 --warmup 60s"),
+            turns("client", "raftkit-json", SERVED + "--clients 1 --outstanding 64,1024 --warmup 80s"),
+            turns(
+                    "clients",
+                    "raftkit-json",
+                    "latency --value 16 --window 5s --clients 64 --capacity-outstanding 64 --warmup 85s"),
+            turns("etcd", "etcd,echo", SERVED + "--clients 64 --outstanding 64 --warmup 20s"),
+            turns("latency", "raftkit", "latency --warmup 48s --window 4s"));
 
-    /** One start of the command: one library in one round. */
-    record Turn(String contender, int round) {}
+    /** One start of the command, with all its libraries in this order. */
+    record Round(int number, List<String> contenders) {}
 
     private static Section turns(String name, String contenders, String own) {
-        return comparison(name, contenders, own + " " + SHARED);
+        return comparison(name, contenders, own.replaceFirst(" ", " " + SHARED + " "));
     }
 
     private static Section extra(String name, String contenders, String options) {
@@ -121,22 +130,20 @@ public record Section(String name, String command, String brief, List<String> co
         return new Section(name, command, brief, contenders, Math.min(rounds, most));
     }
 
-    /** Each {@link Turn} of this section, in the order in which they run. Each round starts with another library. */
-    List<Turn> turns() {
-        List<String> order = new ArrayList<>(hasReport() ? contenders : List.of(name));
-        List<Turn> turns = new ArrayList<>();
-        for (int round = 1; round <= rounds; round++) {
-            for (String contender : order) {
-                turns.add(new Turn(contender, round));
-            }
+    /** Each {@link Round} of this section. Each starts with another library. */
+    List<Round> eachRound() {
+        List<String> order = new ArrayList<>(contenders);
+        List<Round> all = new ArrayList<>();
+        for (int number = 1; number <= rounds; number++) {
+            all.add(new Round(number, List.copyOf(order)));
             Collections.rotate(order, -1);
         }
-        return turns;
+        return all;
     }
 
     /**
      * The command line that {@code PERFORMANCE.md} shows. If a reader adds the {@link #SHARED} options and the number
-     * of rounds, it measures the same as running each {@link Turn}.
+     * of rounds, it measures the same as running each {@link Round}.
      */
     String commandLine() {
         return hasReport()

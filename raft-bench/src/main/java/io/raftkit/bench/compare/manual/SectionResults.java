@@ -1,6 +1,6 @@
 package io.raftkit.bench.compare.manual;
 
-import io.raftkit.bench.compare.manual.Section.Turn;
+import io.raftkit.bench.compare.manual.Section.Round;
 import io.raftkit.bench.compare.measurement.Measurement;
 import io.raftkit.bench.compare.report.Report;
 import io.raftkit.bench.compare.report.ReportTables;
@@ -12,15 +12,15 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Measures sections and keeps their results, in one directory per turn (one library in one round). A turn counts only
- * once it is marked as accepted, so an interrupted run resumes with the unfinished turn.
+ * Measures sections and keeps their results, in one directory per round. A round counts only
+ * once it is marked as accepted, so an interrupted run resumes with the unfinished round.
  */
 public final class SectionResults {
     static final String REPORT = "results.json";
     static final String OUTPUT = "output.txt";
 
     /**
-     * The file that marks the results of a {@link Turn} as valid, and is written last. It contains the command line, so
+     * The file that marks the results of a {@link Round} as valid, and is written last. It contains the command line, so
      * that results of a different command are not reused.
      */
     private static final String ACCEPTED = "accepted.txt";
@@ -38,7 +38,7 @@ public final class SectionResults {
         double run(List<String> arguments, Path output) throws IOException, InterruptedException;
     }
 
-    /** A {@link Turn} (one library in one round) has no result that can be published. */
+    /** A {@link Round} has no result that can be published. */
     public static final class FailedException extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -48,10 +48,10 @@ public final class SectionResults {
     }
 
     /**
-     * The limits for accepting the result of a {@link Turn} (one library in one round).
+     * The limits for accepting the result of a {@link Round}.
      *
      * @param otherLoad most processor time of other processes, in percent of a core
-     * @param attempts how often a turn is started before its section is given up
+     * @param attempts how often a round is started before its section is given up
      */
     public record Limits(double otherLoad, int attempts) {}
 
@@ -59,62 +59,67 @@ public final class SectionResults {
         this.directory = directory;
     }
 
-    private Path of(Section section, Turn turn) {
-        return directory.resolve(section.name()).resolve(turn.contender() + "-" + turn.round());
+    private Path of(Section section, Round round) {
+        return directory.resolve(section.name()).resolve("round-" + round.number());
     }
 
-    private boolean isAccepted(Section section, Turn turn) throws IOException {
-        Path accepted = of(section, turn).resolve(ACCEPTED);
+    private boolean isAccepted(Section section, Round round) throws IOException {
+        Path accepted = of(section, round).resolve(ACCEPTED);
         return Files.exists(accepted) && Files.readString(accepted).equals(section.command());
     }
 
     public boolean isComplete(Section section) throws IOException {
-        for (Turn turn : section.turns()) {
-            if (!isAccepted(section, turn)) {
+        for (Round round : section.eachRound()) {
+            if (!isAccepted(section, round)) {
                 return false;
             }
         }
         return true;
     }
 
-    /** Deletes the {@link #ACCEPTED} file of each {@link Turn} of a section, so that all are measured again. */
+    /** Deletes the {@link #ACCEPTED} file of each {@link Round} of a section, so that all are measured again. */
     public void forget(Section section) throws IOException {
-        for (Turn turn : section.turns()) {
-            Files.deleteIfExists(of(section, turn).resolve(ACCEPTED));
+        for (Round round : section.eachRound()) {
+            Files.deleteIfExists(of(section, round).resolve(ACCEPTED));
         }
     }
 
     /**
-     * Runs each {@link Turn} that has no accepted result yet, and prints the progress. Skips the rest of the section if
-     * a turn uses up its attempts.
+     * Runs each {@link Round} that has no accepted result yet, and prints the progress. Skips the rest of the section if
+     * a round uses up its attempts.
      */
     public void measure(Section section, Runner runner, Limits limits) throws IOException, InterruptedException {
-        List<Turn> turns = section.turns();
-        for (Turn turn : turns) {
-            String name = ReportTables.format(
-                    "%s, turn %d of %d (%s)", section.name(), turns.indexOf(turn) + 1, turns.size(), turn.contender());
-            for (int attempt = 1; !isAccepted(section, turn); attempt++) {
+        for (Round round : section.eachRound()) {
+            String name = section.name() + ", round " + round.number() + " of " + section.rounds();
+            for (int attempt = 1; !isAccepted(section, round); attempt++) {
                 if (attempt > limits.attempts()) {
                     return;
                 }
                 System.out.println(name + (attempt == 1 ? "" : ", attempt " + attempt));
                 try {
-                    run(section, turn, runner, limits);
+                    run(section, round, runner, limits);
                 } catch (FailedException e) {
                     System.out.println("  not accepted: " + e.getMessage() + "; see "
-                            + of(section, turn).resolve(OUTPUT));
+                            + of(section, round).resolve(OUTPUT));
                 }
             }
         }
     }
 
-    private void run(Section section, Turn turn, Runner runner, Limits limits)
+    private void run(Section section, Round round, Runner runner, Limits limits)
             throws IOException, InterruptedException {
-        Path own = Files.createDirectories(of(section, turn));
+        Path own = Files.createDirectories(of(section, round));
         Files.deleteIfExists(own.resolve(ACCEPTED));
         List<String> arguments = new ArrayList<>(List.of(section.command().split(" ", -1)));
         if (section.hasReport()) {
-            Collections.addAll(arguments, "--rounds", "1", "--contenders", turn.contender(), "--out", own.toString());
+            Collections.addAll(
+                    arguments,
+                    "--rounds",
+                    "1",
+                    "--contenders",
+                    String.join(",", round.contenders()),
+                    "--out",
+                    own.toString());
         }
         double otherLoad = runner.run(arguments, own.resolve(OUTPUT));
         if (section.hasReport()) {
@@ -122,7 +127,10 @@ public final class SectionResults {
             if (!report.measurements().stream().allMatch(each -> each.succeeded() && each.perSecond() > 0)) {
                 throw new FailedException("a measurement failed, or completed no request");
             }
-            otherLoad = otherLoad(report);
+            // In a window, contenders that wait for their turn count as other load. Over the whole run, they do not.
+            if (section.contenders().size() == 1) {
+                otherLoad = otherLoad(report);
+            }
         }
         if (otherLoad > limits.otherLoad()) {
             throw new FailedException(ReportTables.format(
@@ -143,22 +151,22 @@ public final class SectionResults {
                 .reduce(0, Math::max);
     }
 
-    /** The report of each {@link Turn} of a section; empty if the section is incomplete or writes no reports. */
+    /** The report of each {@link Round} of a section; empty if the section is incomplete or writes no reports. */
     List<Report> reports(Section section) throws IOException {
         List<Report> reports = new ArrayList<>();
         if (section.hasReport() && isComplete(section)) {
-            for (Turn turn : section.turns()) {
-                reports.add(Report.read(of(section, turn).resolve(REPORT)));
+            for (Round round : section.eachRound()) {
+                reports.add(Report.read(of(section, round).resolve(REPORT)));
             }
         }
         return reports;
     }
 
-    /** The lines that each {@link Turn} of a section has printed; empty unless all turns have accepted results. */
+    /** The lines that each {@link Round} of a section has printed; empty unless all rounds have accepted results. */
     public List<String> output(Section section) throws IOException {
         List<String> lines = new ArrayList<>();
-        for (Turn turn : isComplete(section) ? section.turns() : List.<Turn>of()) {
-            lines.addAll(Files.readAllLines(of(section, turn).resolve(OUTPUT)));
+        for (Round round : isComplete(section) ? section.eachRound() : List.<Round>of()) {
+            lines.addAll(Files.readAllLines(of(section, round).resolve(OUTPUT)));
         }
         return lines;
     }

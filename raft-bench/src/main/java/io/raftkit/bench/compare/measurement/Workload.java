@@ -76,7 +76,8 @@ public final class Workload {
             case "linearizable", "lease", "local" -> HUNDRED;
             default ->
                 throw new UsageException(
-                        "unknown workload " + name + ", expected write, linearizable, lease, local, mixed or idle");
+                        "unknown workload " + name + ", expected write, linearizable, lease, local, mixed or idle"
+                                + "; for the tutorial's bank, use --contenders raftkit-bank");
         };
     }
 

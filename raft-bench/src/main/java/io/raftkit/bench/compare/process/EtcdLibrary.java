@@ -38,17 +38,18 @@ public final class EtcdLibrary implements RemoteLibrary {
     @Override
     public RaftLibrary.Settings settings() {
         return new RaftLibrary.Settings(
-                version(),
+                version(PROGRAM),
                 "fdatasync of the write-ahead log for each batch; state in bbolt",
                 "HTTP streams over TCP",
                 "CRC32C of the write-ahead log",
                 "defaults");
     }
 
-    private static String version() {
+    /** The name and version that this program prints, such as "etcd 3.4.23". */
+    public static String version(String program) {
         try (BufferedReader output =
-                new ProcessBuilder(PROGRAM, "--version").start().inputReader()) {
-            return output.lines().findFirst().orElse(PROGRAM).replace("Version: ", "");
+                new ProcessBuilder(program, "--version").start().inputReader()) {
+            return output.lines().findFirst().orElse(program).replace("Version: ", "");
         } catch (IOException e) {
             throw new UsageException("the contender etcd needs the program etcd on the PATH: " + e.getMessage());
         }

@@ -179,6 +179,7 @@ public final class MeasurementProcess {
     public static Leadership prepare(Scenario scenario, MeasuredCluster cluster) throws Exception {
         Workload workload = Workload.of(scenario);
         List<Requester> requesters = cluster.awaitRequesters(workload.command(0));
+        requesters.get(0).prepare(scenario.keys());
         if (scenario.setup().filled()
                 || workload.hasReads()
                 || scenario.workload().equals(Workload.IDLE)) {

@@ -26,6 +26,9 @@ final class RunningContender implements AutoCloseable {
     private static final long BETWEEN_WINDOWS_MILLIS = 3000;
     private static final long FILL_MILLIS_PER_KEY = 1;
 
+    /** The lowest expected rate at which the bank opens its accounts. */
+    private static final long ACCOUNTS_PER_MILLI = 50;
+
     private final List<Scenario> scenarios;
     private final Path directory;
     private final Path result;
@@ -127,7 +130,7 @@ final class RunningContender implements AutoCloseable {
 
     private static long timeoutMillis(List<Scenario> scenarios) {
         Scenario first = scenarios.get(0);
-        long filling = first.setup().filled() ? first.keys() * FILL_MILLIS_PER_KEY : 0;
+        long filling = first.setup().filled() ? first.keys() * FILL_MILLIS_PER_KEY : first.keys() / ACCOUNTS_PER_MILLI;
         return STARTUP_MILLIS
                 + filling
                 + scenarios.stream()

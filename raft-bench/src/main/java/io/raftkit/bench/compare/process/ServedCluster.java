@@ -42,7 +42,7 @@ public final class ServedCluster implements MeasuredCluster {
         this.jvmOptions = jvmOptions;
         this.library = library;
         this.configs = configs;
-        this.clientCount = setup.clients();
+        this.clientCount = library.sharesOneClient() ? 1 : setup.clients();
         this.clientPorts = new ArrayList<>(FreePorts.onLoopback(2 * configs.size()));
         clientPorts.removeAll(configs.stream().map(MemberConfig::port).toList()); // not bound yet, so they look free
         try {

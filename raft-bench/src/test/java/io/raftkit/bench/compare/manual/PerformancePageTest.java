@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -30,10 +31,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** From the turns of the sections to the manual, with made-up results in place of the commands. */
 class PerformancePageTest {
     private static final Limits LIMITS = new Limits(10, 3);
+    private static final double WAITING_CONTENDERS = 15;
     private static final Latency LATENCY = new Latency(21_000, 22_000, 23_000, 24_000, 25_000);
     private static final Map<String, Integer> RATES =
             Map.of("raftkit", 120_000, "raftkit-json", 30_000, "raftkit-rocksdb", 80_000, "jraft", 50_000);
     private static final String PRINTED = """
+        - peer: etcd 3.4
         commits relative to before                                   0.84\s
         | library   | fault  | count | median |
         | --------- | ------ | -----:| ------:|
@@ -64,24 +67,40 @@ class PerformancePageTest {
         double otherLoad = otherLoads.isEmpty() ? 1 : otherLoads.remove();
         Files.writeString(output, PRINTED);
         if (arguments.contains("--contenders")) {
-            String name = arguments.get(arguments.indexOf("--contenders") + 1);
-            started.add(name);
-            report(name, otherLoad, arguments.get(0).equals("latency"))
+            String names = arguments.get(arguments.indexOf("--contenders") + 1);
+            started.add(names);
+            boolean isAlone = !names.contains(",");
+            report(names, isAlone ? otherLoad : WAITING_CONTENDERS, arguments)
                     .write(output.resolveSibling(SectionResults.REPORT));
-            return 0;
+            return isAlone ? 0 : otherLoad;
         }
         return otherLoad;
     }
 
-    private Report report(String name, double otherLoad, boolean hasRates) {
+    private Report report(String names, double otherLoad, List<String> arguments) {
+        List<Measurement> points = new ArrayList<>();
+        Map<String, RaftLibrary.Settings> settings = new LinkedHashMap<>();
+        int windows = Integer.parseInt(arguments.get(arguments.lastIndexOf("--windows") + 1));
+        for (String name : names.split(",", -1)) {
+            String version = name.startsWith("raftkit") ? "RaftKit 7.0" : name + " 1.0";
+            settings.put(name, new RaftLibrary.Settings(version, "sync", "TCP", "none", "settings of " + name));
+            points.addAll(
+                    measurements(name, windows, otherLoad, arguments.get(0).equals("latency")));
+        }
+        Machine machine = new Machine("JDK 17", cores, "Xeon", 1 << 30, "Linux", "ext4", 150, 300, 0);
+        return new Report("compare", "now", machine, List.of(), settings, points);
+    }
+
+    /** All libraries get faster from window to window, so only ratios of corresponding windows have no range. */
+    private List<Measurement> measurements(String name, int windows, double otherLoad, boolean hasRates) {
         List<Measurement> points = new ArrayList<>();
         Scenario base =
                 new Scenario(name, "write", 3, 1, 0, 0, 256, 100, 0, 1000, new Setup(true, true, 20, false, false));
         List<Scenario> scenarios = hasRates
-                ? List.of(base.withOutstanding(64), base.withRate(5, 50), base.withRate(8, 80))
+                ? List.of(base.withOutstanding(1024), base.withRate(5, 50), base.withRate(8, 80))
                 : Stream.of(1, 64, 1024, 8192).map(base::withOutstanding).toList();
         for (Scenario scenario : scenarios) {
-            for (int window = 1; window <= 3; window++) {
+            for (int window = 1; window <= windows; window++) {
                 double rate = RATES.getOrDefault(name, 40_000) * (0.8 + window / 10.0) / (scenario.rate() > 0 ? 2 : 1);
                 double load = window <= disturbedWindows ? otherLoad : 0;
                 Measurement point = new Measurement(
@@ -89,10 +108,7 @@ class PerformancePageTest {
                 points.add(window == 1 ? point : point.withCpuByRole(new CpuByRole(31, 12, 44)));
             }
         }
-        Machine machine = new Machine("JDK 17", cores, "Xeon", 1 << 30, "Linux", "ext4", 150, 300, 0);
-        RaftLibrary.Settings settings =
-                new RaftLibrary.Settings(name + " 1.0", "sync", "TCP", "none", "settings of " + name);
-        return new Report("compare", "now", machine, List.of(), Map.of(name, settings), points);
+        return points;
     }
 
     private String publish() throws IOException {
@@ -110,18 +126,20 @@ class PerformancePageTest {
         String page = publish();
         assertThat(page)
                 .doesNotContainIgnoringCase("not measured")
-                .contains("| **records, 64 clients** | 64 | 30,000 (27,000-33,000) | 0.75 | 23 | 31 | 12 | 44 |")
-                .contains("| records, 64 clients, 80 % | 15,000 (14,000-17,000) | 21 | 23 | 24 |")
-                .contains("- **Peers:** jraft-rpc 1.0; etcd 1.0; jraft-defaults 1.0; jraft 1.0; microraft 1.0;")
+                .contains("| hash map, 64 clients | 30,000 (27,000-33,000) | 23 | 31 | 12 | 44 | 0.75 |")
+                .contains("| 10,000,000 | 40,000 (36,000-44,000) | 23 | 31 | 12 | 44 |")
+                .contains("| 80 % | 20,000 (18,000-22,000) | 21 | 23 | 24 |", "**Release:** RaftKit 7.0.")
+                .contains("- **Peers:** jraft-rpc 1.0; jraft-defaults 1.0; jraft 1.0; microraft 1.0;", "; etcd 3.4.")
                 .contains("- `jraft`: settings of jraft", "| **relative to the best peer** | 2.4 |")
                 .contains("| 8192 concurrent | 120,000 (110,000-130,000) | 23 | 9.0 |")
-                .contains("| 2,000 (1,900-2,100) |", "\n| killed | 10 | 210 |", "--windows 3 --rounds 2")
-                .contains("settings of raftkit-rocksdb | 80,000 (72,000-88,000) |");
+                .contains("| 2,000 (1,900-2,100) |", "\n| killed | 10 | 210 |", "--side-by-side --windows 3 --rounds 2")
+                .contains("| RocksDB | 80,000 (72,000-88,000) | 2.0 | 130,000 (120,000-140,000) | 2.0 |");
         assertThat(page.lines()).hasSizeLessThanOrEqualTo(213);
         assertThat(Files.readString(root.resolve("README.md")))
                 .startsWith("before\n<!-- figures -->\n")
-                .contains("---:|\n| writes of records, 64 remote clients | 30,000/s, p99 23 ms | 40,000/s, ")
-                .contains("| engine: writes, 1024 concurrent | 120,000/s, p99 23 ms | 50,000/s, jraft |")
+                .contains("---:|\n| the tutorial's bank: one remote client, 1024 concurrent | 40,000/s, p99 23 ms |")
+                .contains("RaftKit 7.0", "2 cores of Xeon")
+                .contains("| engine: writes, 1024 concurrent | 120,000/s, p99 23 ms | 50,000/s, jraft | 2.4 |")
                 .contains("| engine: writes, 64 concurrent | 120,000/s, p99 23 ms |", "median 210 ms", "takes 0.15 ms")
                 .doesNotContain("old")
                 .endsWith("<!-- end of figures -->\nafter\n");
@@ -173,11 +191,12 @@ class PerformancePageTest {
     }
 
     @Test
-    void librariesTakeTurnsAndOneThatSawOtherLoadIsRepeated() throws Exception {
+    void librariesTakeTurnsAndARoundThatSawOtherLoadIsRepeated() throws Exception {
         otherLoads.addAll(List.of(1.0, 11.0));
         results().measure(section("reads"), this::run, LIMITS);
-        assertThat(started).containsExactly("raftkit", "jraft", "jraft", "microraft", "jraft", "microraft", "raftkit");
-        assertThat(publish()).contains("took at most 1 % of a core", "stole 17 %");
+        assertThat(started)
+                .containsExactly("raftkit,jraft,microraft", "jraft,microraft,raftkit", "jraft,microraft,raftkit");
+        assertThat(publish()).contains("took at most 15 % of a core", "stole 17 %");
     }
 
     @Test
@@ -189,7 +208,7 @@ class PerformancePageTest {
 
         started.clear();
         results().measure(section("lease"), this::run, LIMITS);
-        assertThat(started).containsExactly("jraft", "jraft", "raftkit");
+        assertThat(started).containsExactly("jraft,raftkit");
         String header = "| lease reads/s; concurrent: | 1 | 64 | 1024 |\n| --- | ---:| ---:| ---:|\n";
         assertThat(publish()).contains(header + "| `raftkit` | 120,000 (110,000-130,000) |");
     }
@@ -210,12 +229,12 @@ class PerformancePageTest {
         for (Section section : Section.EXTRA) {
             trial.measure(section.briefly(), this::run, LIMITS);
         }
-        String names = "million,processes,sessions,crowd,neighbours,long,join";
+        String names = "million,processes,sessions,crowd,neighbours,long,join,propose,client,clients,etcd,latency";
         assertThat(Parser.of(Main.class)
                         .execute("performance", "--brief", "--sections", names, "--out", root.toString()))
                 .isZero();
         assertThat(trial.output(Section.EXTRA.get(0).briefly()))
-                .isEqualTo(PRINTED.repeat(2).lines().toList());
+                .isEqualTo(PRINTED.lines().toList());
         assertThat(root.resolve("brief/PERFORMANCE.md")).content().doesNotContain("120,000");
     }
 
