@@ -351,7 +351,8 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
      * to send snapshots to other members again. The decision survives a restart, and the node is not outvoted until the
      * states are equal, or all other members have been rebuilt or accepted after it. Until then, a node whose state is
      * proven to differ keeps reporting that, unless you accept it a second time. A later difference is reported again.
-     * The future completes with the last applied index once the decision is durable.
+     * The future completes with the last applied index once the decision is durable. It fails with
+     * {@code StorageException} if the snapshot store cannot save the decision, as on a full disk.
      */
     public CompletableFuture<Long> acceptState() {
         return requests.acceptState();

@@ -322,6 +322,16 @@ class OutvotedReplicaTest {
     }
 
     @Test
+    void aLaterRebuildDiscardsTheResultOfAnEarlierOne() throws IOException {
+        spoil("n3");
+        cluster.get(cluster.node("n3").rebuildState());
+        write("c");
+        cluster.get(cluster.node("n3").rebuildState(NodeId.of("n2")));
+
+        assertThatThrownBy(() -> cluster.get(cluster.node("n3").rebuildState())).hasMessageContaining("--from");
+    }
+
+    @Test
     void aRestartRepairsAWrongStateThatIsInNoSnapshot() throws IOException {
         assumeTrue(!isOnDisk, "states on disk are not compared");
         spoil("n3");
