@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "performance",
         description = {
-            "Measures all figures of docs/reference/PERFORMANCE.md in 45 minutes, and writes that page, its chart"
+            "Measures all figures of docs/reference/PERFORMANCE.md in an hour, and writes that page, its chart"
                     + " and the figures of README.md. Goes on where an earlier run has stopped.",
             "raft-bench/performance builds what it needs, and starts it."
         })

@@ -40,7 +40,7 @@ public enum Exemption {
             "guides/SNAPSHOTS.md#transfer-to-another-server"),
     SATURATED_LINK(
             "with tiny batches, the clients keep a replica from catching up, so they pause",
-            "guides/GROUPS.md#leaders-and-moves");
+            "reference/LIMITATIONS.md#disks-and-load");
 
     final String reason;
 

@@ -38,15 +38,6 @@ record Figures(List<Report> reports, List<Measurement> measurements) {
                         .toList());
     }
 
-    /** The figures of the windows with these numbers, both inclusive and counted from 1. */
-    Figures inWindows(int first, int last) {
-        return new Figures(
-                reports,
-                measurements.stream()
-                        .filter(each -> each.round() >= first && each.round() <= last)
-                        .toList());
-    }
-
     /** The figures for this number of concurrent requests. */
     Figures at(int outstanding) {
         return where(scenario -> scenario.outstanding() == outstanding);
@@ -112,6 +103,11 @@ record Figures(List<Report> reports, List<Measurement> measurements) {
     /** A latency percentile in milliseconds: its median, minimum and maximum over the measurement windows. */
     String millis(ToDoubleFunction<Measurement.Latency> percentile) {
         return range("%,.2f", each -> percentile.applyAsDouble(each.latency()) / MICROS_PER_MILLI);
+    }
+
+    /** The processor time of other processes and waiting contenders, in percent of a core, with its range. */
+    String otherLoad() {
+        return range("%.0f", Measurement::foreignCpuPercent);
     }
 
     String p99() {

@@ -104,13 +104,11 @@ final class PerformanceTables {
     }
 
     private TextTable bank() {
-        Figures large = of("bank-ten-million");
         return new TextTable()
                 .row("accounts", "writes/s", "p99 ms", "CPU µs: leader", "follower", "client")
                 .row(byRole("100,000", of("bank").at(1024)))
                 .row(byRole("1,000,000", of("bank-million")))
-                .row(byRole("10,000,000", large.only("raftkit-bank")))
-                .row(byRole("10,000,000, parallel collector", large.only("raftkit-bank-parallel")));
+                .row(byRole("10,000,000", of("bank-ten-million")));
     }
 
     private TextTable served() {
@@ -199,23 +197,15 @@ final class PerformanceTables {
     private TextTable state() {
         Figures state = of("state");
         return new TextTable()
-                .row("state", "windows 1-3: writes/s", "relative", "windows 7-9: writes/s", "relative", "p99 ms")
-                .row(growing("RocksDB", state.only("raftkit-rocksdb"), state.peers()))
-                .row(growing("MapDB", state.only("raftkit-disk"), state.peers()))
-                .row(growing("SOFAJRaft on RocksDB", state.peers(), state.peers()))
-                .row(growing("MapDB, alone and without pauses", of("state-alone"), Figures.of(List.of())));
+                .row("state", "writes/s", "relative", "p99 ms", "other load %")
+                .row(state("RocksDB", state.only("raftkit-rocksdb"), state.peers()))
+                .row(state("MapDB", state.only("raftkit-disk"), state.peers()))
+                .row(state("SOFAJRaft on RocksDB without write-ahead log", state.peers(), state.peers()))
+                .row(state("MapDB, measured alone", of("state-alone"), Figures.of(List.of())));
     }
 
-    private static List<String> growing(String name, Figures own, Figures peer) {
-        Figures early = own.inWindows(1, 3);
-        Figures late = own.inWindows(7, 9);
-        return List.of(
-                name,
-                early.rate(),
-                early.relativeTo(peer.inWindows(1, 3)),
-                late.rate(),
-                late.relativeTo(peer.inWindows(7, 9)),
-                own.p99());
+    private static List<String> state(String name, Figures own, Figures peer) {
+        return List.of(name, own.rate(), own.relativeTo(peer), own.p99(), own.otherLoad());
     }
 
     private TextTable groups() {

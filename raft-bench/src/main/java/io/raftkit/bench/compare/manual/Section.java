@@ -17,6 +17,9 @@ public record Section(String name, String command, String brief, List<String> co
     /** Options of all sections in {@link #ALL} that compare libraries. The manual omits them from each command. */
     static final String SHARED = "--jvm-for workload --side-by-side --windows 3";
 
+    /** With one thread each, the compilers of four JVMs on two busy cores need minutes. */
+    private static final String COMPILERS = " --jvm-options=-XX:CICompilerCount=9";
+
     private static final String BANK = "--clients 1 --window 4s --keys ";
     private static final String STATE = "compare --outstanding 64 --value 100 --keys 10000000 --random-keys"
             + " --jvm-options=-XX:+AlwaysPreTouch --warmup 20s --window 3s --windows 9";
@@ -26,19 +29,22 @@ public record Section(String name, String command, String brief, List<String> co
     private static final int MAX_ROUNDS = 2;
 
     /**
-     * All sections of {@code PERFORMANCE.md}, the most important first. One round takes about 45 minutes on two cores.
+     * All sections of {@code PERFORMANCE.md}, the most important first. One round takes about an hour on two cores.
      */
     public static final List<Section> ALL = List.of(
-            turns("bank", "raftkit-bank", "latency " + BANK + "100000 --warmup 80s"),
-            turns("bank-million", "raftkit-bank", "compare " + BANK + "1000000 --outstanding 1024 --warmup 80s"),
+            turns("bank", "raftkit-bank", "latency " + BANK + "100000 --warmup 100s" + COMPILERS),
+            turns(
+                    "bank-million",
+                    "raftkit-bank",
+                    "compare " + BANK + "1000000 --outstanding 1024 --warmup 110s" + COMPILERS),
             turns(
                     "bank-ten-million",
-                    "raftkit-bank,raftkit-bank-parallel",
-                    "compare " + BANK + "10000000 --outstanding 1024 --heap 2500m --warmup 80s"),
+                    "raftkit-bank",
+                    "compare " + BANK + "10000000 --outstanding 1024 --heap 2500m --warmup 130s" + COMPILERS),
             turns(
                     "rivals",
                     "raftkit-bank-shared,raftkit-bank,raftkit-json,jraft-rpc",
-                    SERVED + "--clients 64 --keys 100000 --outstanding 64 --heap 1g --warmup 85s"),
+                    SERVED + "--clients 64 --keys 100000 --outstanding 64 --heap 1g --warmup 100s" + COMPILERS),
             once("restart", "restart --warmup 80s", "restart --warmup 1s --window 1s --windows 1 --heap 512m"),
             once(
                     "failover",

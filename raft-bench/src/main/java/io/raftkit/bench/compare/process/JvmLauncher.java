@@ -49,10 +49,12 @@ public record JvmLauncher(Path directory, List<String> options) {
                     started.add(contender);
                     contender.start(this, contenders.size() > 1);
                     contender.takeTurn();
+                    contender.awaitIdle();
                 }
                 while (started.stream().anyMatch(RunningContender::isRunning)) {
                     for (RunningContender contender : started) {
                         contender.takeTurn();
+                        contender.awaitIdle();
                     }
                 }
                 List<Measurement> results = new ArrayList<>();

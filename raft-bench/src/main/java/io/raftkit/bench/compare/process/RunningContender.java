@@ -9,11 +9,13 @@ import io.raftkit.bench.compare.measurement.Scenario;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The launcher's view of the JVMs that run {@link MeasurementProcess} for one contender (a measured library). */
@@ -28,6 +30,14 @@ final class RunningContender implements AutoCloseable {
 
     /** The lowest expected rate at which the bank opens its accounts. */
     private static final long ACCOUNTS_PER_MILLI = 50;
+
+    /** Libraries whose threads poll are never idle. */
+    private static final long MAX_IDLE_WAIT_MILLIS = 10_000;
+
+    private static final long PROBE_MILLIS = 250;
+
+    /** The processor time that an idle cluster may use during a probe, for its heartbeats. */
+    private static final long IDLE_CPU_MILLIS = 40;
 
     private final List<Scenario> scenarios;
     private final Path directory;
@@ -94,6 +104,25 @@ final class RunningContender implements AutoCloseable {
             failure = "the JVM was still running after " + timeoutMillis(scenarios) + " ms" + JvmLauncher.tail(log);
         }
         close();
+    }
+
+    /** Waits until compactions and compilations have ended, which would slow down the next contender's window. */
+    void awaitIdle() throws InterruptedException {
+        for (long waited = 0; isRunning && waited < MAX_IDLE_WAIT_MILLIS; waited += PROBE_MILLIS) {
+            long before = cpuMillis();
+            Thread.sleep(PROBE_MILLIS);
+            if (cpuMillis() - before <= IDLE_CPU_MILLIS) {
+                return;
+            }
+        }
+    }
+
+    private long cpuMillis() {
+        return processes.stream()
+                .flatMap(process -> Stream.concat(Stream.of(process.toHandle()), process.descendants()))
+                .flatMap(process -> process.info().totalCpuDuration().stream())
+                .mapToLong(Duration::toMillis)
+                .sum();
     }
 
     /** One result for each scenario, after the measuring JVM has ended. */

@@ -133,8 +133,8 @@ class PerformancePageTest {
                 .contains("- `jraft`: settings of jraft", "| **relative to the best peer** | 2.4 |")
                 .contains("| 8192 concurrent | 120,000 (110,000-130,000) | 23 | 9.0 |")
                 .contains("| 2,000 (1,900-2,100) |", "\n| killed | 10 | 210 |", "--side-by-side --windows 3 --rounds 2")
-                .contains("| RocksDB | 80,000 (72,000-88,000) | 2.0 | 130,000 (120,000-140,000) | 2.0 |");
-        assertThat(page.lines()).hasSizeLessThanOrEqualTo(213);
+                .contains("| RocksDB | 100,000 (72,000-140,000) | 2.0 | 23 |");
+        assertThat(page.lines().count()).isLessThanOrEqualTo(213);
         assertThat(Files.readString(root.resolve("README.md")))
                 .startsWith("before\n<!-- figures -->\n")
                 .contains("---:|\n| the tutorial's bank: one remote client, 1024 concurrent | 40,000/s, p99 23 ms |")
@@ -159,14 +159,14 @@ class PerformancePageTest {
         String before = publish();
         SectionResults later = new SectionResults(root.resolve("later"));
         cores = 8;
-        for (String name : List.of("lease", "groups", "writes", "reads")) {
+        for (String name : List.of("state", "state-alone", "groups", "lease", "servers", "writes", "reads")) {
             later.measure(section(name), this::run, LIMITS);
         }
 
-        assertThat(new PerformancePage(Section.ALL, later).update(root)).containsExactly("Lease reads");
+        assertThat(new PerformancePage(Section.ALL, later).update(root)).containsExactly("State on disk");
 
         String after = Files.readString(root.resolve("docs/reference/PERFORMANCE.md"));
-        assertThat(after).contains("--contenders raftkit,jraft\n```\n\nMeasured separately", "\n8 cores of Xeon");
+        assertThat(after).contains("--contenders raftkit-disk\n```\n\nMeasured separately", "\n8 cores of Xeon");
         assertThat(after.replaceFirst("(?s)Measured separately.*?\n\n", "")).isEqualTo(before);
     }
 

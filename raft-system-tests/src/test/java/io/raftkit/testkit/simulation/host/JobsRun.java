@@ -114,7 +114,7 @@ final class JobsRun {
 
     /**
      * With tiny batches, bursts can use a link's whole capacity, so that a new replica gains little or nothing, and the
-     * leader is right not to promote it. As GROUPS.md advises, the operator then reduces the load, until the next job.
+     * leader is right not to promote it. As the manual says, the operator then reduces the load, until the next job.
      */
     private void reduceLoadIfSaturated(long lagBefore) {
         long lag = deployment.isCalm()
