@@ -20,7 +20,9 @@ public record Section(String name, String command, String brief, List<String> co
     /** With one thread each, the compilers of four JVMs on two busy cores need minutes. */
     private static final String COMPILERS = " --jvm-options=-XX:CICompilerCount=9";
 
-    private static final String BANK = "--clients 1 --window 4s --keys ";
+    /** A large bank needs long windows, or a single snapshot decides the result. */
+    private static final String LARGE_BANK = "compare --clients 1 --outstanding 1024 --keys ";
+
     private static final String STATE = "compare --outstanding 64 --value 100 --keys 10000000 --random-keys"
             + " --jvm-options=-XX:+AlwaysPreTouch --warmup 20s --window 3s --windows 9";
     private static final String SERVED = "compare --value 16 --window 5s ";
@@ -32,15 +34,12 @@ public record Section(String name, String command, String brief, List<String> co
      * All sections of {@code PERFORMANCE.md}, the most important first. One round takes about an hour on two cores.
      */
     public static final List<Section> ALL = List.of(
-            turns("bank", "raftkit-bank", "latency " + BANK + "100000 --warmup 100s" + COMPILERS),
-            turns(
-                    "bank-million",
-                    "raftkit-bank",
-                    "compare " + BANK + "1000000 --outstanding 1024 --warmup 110s" + COMPILERS),
+            turns("bank", "raftkit-bank", "latency --clients 1 --window 4s --keys 100000 --warmup 100s" + COMPILERS),
+            turns("bank-million", "raftkit-bank", LARGE_BANK + "1000000 --warmup 110s --window 20s" + COMPILERS),
             turns(
                     "bank-ten-million",
                     "raftkit-bank",
-                    "compare " + BANK + "10000000 --outstanding 1024 --heap 2500m --warmup 130s" + COMPILERS),
+                    LARGE_BANK + "10000000 --heap 2500m --warmup 130s --window 50s" + COMPILERS),
             turns(
                     "rivals",
                     "raftkit-bank-shared,raftkit-bank,raftkit-json,jraft-rpc",
