@@ -9,10 +9,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/**
- * Rounds figures to two significant digits, because measurement windows often differ by a tenth or more, and to one if
- * their range spans a factor of two or more.
- */
+/** Rounds figures to two significant digits, because measurement windows often differ by a tenth or more. */
 final class Rounding {
     /** Matches a number, but not the digits within a name such as p99. */
     private static final String NUMBER = "(?<![\\w.])(\\d+(?:,\\d{3})*(?:\\.\\d+)?)";
@@ -48,24 +45,16 @@ final class Rounding {
     static String of(String text) {
         return FIGURE.matcher(text).replaceAll(figure -> {
             if (figure.group(2) == null) {
-                return round(figure.group(1), 2);
+                return round(figure.group(1));
             }
-            int digits = parse(figure.group(3)).doubleValue()
-                            >= 2 * parse(figure.group(2)).doubleValue()
-                    ? 1
-                    : 2;
-            String min = round(figure.group(2), digits);
-            String max = round(figure.group(3), digits);
-            return round(figure.group(1), digits) + (min.equals(max) ? "" : " (" + min + "-" + max + ")");
+            String min = round(figure.group(2));
+            String max = round(figure.group(3));
+            return round(figure.group(1)) + (min.equals(max) ? "" : " (" + min + "-" + max + ")");
         });
     }
 
-    private static BigDecimal parse(String number) {
-        return new BigDecimal(number.replace(",", ""));
-    }
-
-    private static String round(String number, int digits) {
-        BigDecimal value = parse(number).round(new MathContext(digits));
+    private static String round(String number) {
+        BigDecimal value = new BigDecimal(number.replace(",", "")).round(new MathContext(2));
         return String.format(Locale.ROOT, "%,." + Math.max(0, value.scale()) + "f", value);
     }
 }

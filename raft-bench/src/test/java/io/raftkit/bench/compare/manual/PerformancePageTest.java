@@ -239,9 +239,9 @@ class PerformancePageTest {
     }
 
     @Test
-    void rangeDecidesTheDigits() {
+    void figuresHaveTwoDigits() {
         assertThat(Rounding.of("p99 33.4 (21.0-41.9)")).isEqualTo("p99 33 (21-42)");
-        assertThat(Rounding.of("33.4 (21.0-142.0)")).isEqualTo("30 (20-100)");
+        assertThat(Rounding.of("33.4 (21.0-142.0)")).isEqualTo("33 (21-140)");
         assertThat(Rounding.of("7112 (7090 to 7140)")).isEqualTo("7,100");
         assertThat(Rounding.of("9,712 (6.14/20.3)")).isEqualTo("9,700 (6.1/20)");
     }
