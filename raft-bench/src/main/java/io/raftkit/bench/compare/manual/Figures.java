@@ -110,6 +110,12 @@ record Figures(List<Report> reports, List<Measurement> measurements) {
         return range("%.0f", Measurement::foreignCpuPercent);
     }
 
+    /** The number of elections in all windows. */
+    String leaderChanges() {
+        int sum = measurements.stream().mapToInt(Measurement::leaderChanges).sum();
+        return measurements.isEmpty() ? "" : String.valueOf(sum);
+    }
+
     String p99() {
         return millis(Measurement.Latency::p99);
     }

@@ -105,10 +105,14 @@ final class PerformanceTables {
 
     private TextTable bank() {
         return new TextTable()
-                .row("accounts", "writes/s", "p99 ms", "CPU µs: leader", "follower", "client")
-                .row(byRole("100,000", of("bank").at(1024)))
-                .row(byRole("1,000,000", of("bank-million")))
-                .row(byRole("10,000,000", of("bank-ten-million")));
+                .row("accounts", "writes/s", "p99 ms", "CPU µs: leader", "follower", "client", "leader changes")
+                .row(bank("100,000", of("bank").at(1024)))
+                .row(bank("1,000,000", of("bank-million")))
+                .row(bank("10,000,000", of("bank-ten-million")));
+    }
+
+    private static List<String> bank(String accounts, Figures bank) {
+        return byRole(accounts, bank, bank.leaderChanges());
     }
 
     private TextTable served() {

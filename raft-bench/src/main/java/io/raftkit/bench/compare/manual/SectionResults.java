@@ -134,7 +134,7 @@ public final class SectionResults {
         }
         if (otherLoad > limits.otherLoad()) {
             throw new FailedException(ReportTables.format(
-                    "other processes used %.0f %% of a core, but --other-load allows only %.0f",
+                    "other processes used %.1f %% of a core, but --other-load allows only %.0f",
                     otherLoad, limits.otherLoad()));
         }
         Files.writeString(own.resolve(ACCEPTED), section.command());
