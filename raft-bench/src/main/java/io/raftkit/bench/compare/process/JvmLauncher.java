@@ -40,6 +40,7 @@ public record JvmLauncher(Path directory, List<String> options) {
      */
     public List<Measurement> measureInTurns(List<List<Scenario>> contenders, int round)
             throws IOException, InterruptedException {
+        boolean takesTurns = contenders.size() > 1;
         List<RunningContender> started = new ArrayList<>();
         try (ScratchDirectory scratch = ScratchDirectory.in(directory.toString())) {
             try {
@@ -47,11 +48,15 @@ public record JvmLauncher(Path directory, List<String> options) {
                     RunningContender contender =
                             new RunningContender(scenarios, Files.createTempDirectory(scratch.path(), "contender-"));
                     started.add(contender);
-                    contender.start(this, contenders.size() > 1);
+                    if (takesTurns) {
+                        System.out.println("warming up " + scenarios.get(0).contender());
+                    }
+                    contender.start(this, takesTurns);
                     contender.takeTurn();
                     contender.awaitIdle();
                 }
-                while (started.stream().anyMatch(RunningContender::isRunning)) {
+                for (int turn = 1; started.stream().anyMatch(RunningContender::isRunning); turn++) {
+                    System.out.println("turn " + turn);
                     for (RunningContender contender : started) {
                         contender.takeTurn();
                         contender.awaitIdle();
