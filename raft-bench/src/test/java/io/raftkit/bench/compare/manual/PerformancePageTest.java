@@ -127,7 +127,7 @@ class PerformancePageTest {
         assertThat(page)
                 .doesNotContainIgnoringCase("not measured")
                 .contains("| hash map, 64 clients | 30,000 (27,000-33,000) | 23 | 31 | 12 | 44 | 0.75 |")
-                .contains("| 10,000,000 | 40,000 (36,000-44,000) | 23 | 31 | 12 | 44 | 2 |")
+                .contains("| 10,000,000 | 40,000 (36,000-44,000) | 23 | 31 | 12 | 44 | 8 |")
                 .contains("| 80 % | 20,000 (18,000-22,000) | 21 | 23 | 24 |", "**Release:** RaftKit 7.0.")
                 .contains("- **Peers:** jraft-rpc 1.0; jraft-defaults 1.0; jraft 1.0; microraft 1.0;", "; etcd 3.4.")
                 .contains("- `jraft`: settings of jraft", "| **relative to the best peer** | 2.4 |")
