@@ -38,7 +38,7 @@ public interface SharedLog extends AutoCloseable {
     /**
      * Opens the group's log, its replica. Closing the returned store keeps the replica, which can then be opened again.
      * The store reports to the listener that it is given by {@link LogStore#recover}, but writes on the disk loop of
-     * this log.
+     * this log. While this log stays open, {@code recover} may report a compaction that is not durable yet.
      *
      * @throws IllegalStateException if the group has no replica, or it is open
      */

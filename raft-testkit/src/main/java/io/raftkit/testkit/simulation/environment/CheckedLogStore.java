@@ -36,6 +36,7 @@ final class CheckedLogStore implements LogStore, RiskSource {
     private final ExpectedLog contents;
     private final StoreContext context;
     private final NodeView view;
+    private final boolean isReopenedReplica;
     private final Deque<Change> pending = new ArrayDeque<>();
     private long lastNumber;
     private long compacted;
@@ -43,12 +44,18 @@ final class CheckedLogStore implements LogStore, RiskSource {
     private boolean hasFailed;
     private boolean detached;
 
-    /** Wraps {@code store}, which must recover {@code contents}. */
-    CheckedLogStore(LogStore store, ExpectedLog contents, StoreContext context) {
+    /**
+     * Wraps {@code store}, which must recover {@code contents}.
+     *
+     * @param isReopenedReplica whether its shared log has stayed open since an earlier opening of this replica. A crash
+     *     may then undo a compaction that {@link #recover} has reported
+     */
+    CheckedLogStore(LogStore store, ExpectedLog contents, StoreContext context, boolean isReopenedReplica) {
         this.store = store;
         this.contents = contents;
         this.context = context;
         this.view = context.view();
+        this.isReopenedReplica = isReopenedReplica;
     }
 
     @Override
@@ -62,7 +69,9 @@ final class CheckedLogStore implements LogStore, RiskSource {
      * @throws Violation if it omits anything else
      */
     private RecoveredLog asFound(RecoveredLog found, long stateIndex) {
-        RecoveredLog expected = view.log().recovered(view.disk().incarnation());
+        LogImage kept = view.log().copy();
+        kept.compact(found.base().index());
+        RecoveredLog expected = kept.recovered(view.disk().incarnation());
         if (!found.termStarts().equals(expected.termStarts())
                 || !found.configurations()
                         .containsAll(expected.configurations().stream()
@@ -85,6 +94,11 @@ final class CheckedLogStore implements LogStore, RiskSource {
         RecoveredLog found = store.recover(loops);
         List<LogEntry> entries = store.read(found.base().index(), Long.MAX_VALUE, Long.MAX_VALUE);
         LogImage settled = contents.matchingContent(found, entries);
+        if (isReopenedReplica) {
+            compacted = found.base().index();
+        } else {
+            settled.compact(found.base().index());
+        }
         view.durable().copyFrom(settled);
         view.log().copyFrom(settled);
         isOpen = true;

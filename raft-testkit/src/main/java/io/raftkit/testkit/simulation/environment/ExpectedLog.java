@@ -29,7 +29,8 @@ final class ExpectedLog {
     }
 
     /**
-     * Returns the element of {@link #possible} that matches the log that the store has recovered.
+     * Returns the element of {@link #possible} that matches the log that the store has recovered. It keeps the
+     * entries that the store has compacted.
      *
      * @throws Violation if the store recovered anything else
      */
@@ -40,7 +41,6 @@ final class ExpectedLog {
         incarnation = found.incarnation();
         for (LogImage image : possible) {
             if (isFound(image, found, entries)) {
-                image.compact(found.base().index());
                 return image;
             }
         }

@@ -128,7 +128,7 @@ public final class UserHostDisk implements HostDisk {
             StoreContext context = contexts.apply(group);
             ExpectedLog expected =
                     contents.computeIfAbsent(context.view().disk().incarnation(), created -> new ExpectedLog());
-            CheckedLogStore checked = new CheckedLogStore(replica, expected, context);
+            CheckedLogStore checked = new CheckedLogStore(replica, expected, context, opened.containsKey(group));
             opened.put(group, checked);
             return checked;
         }

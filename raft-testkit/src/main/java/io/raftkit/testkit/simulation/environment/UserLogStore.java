@@ -33,7 +33,7 @@ public final class UserLogStore implements CrashableLogStore, RiskSource {
      */
     public UserLogStore(UserLogDisk userDisk, LogStore store, StoreContext context) {
         this.userDisk = userDisk;
-        this.store = new CheckedLogStore(store, userDisk.expected(), context);
+        this.store = new CheckedLogStore(store, userDisk.expected(), context, /* isReopenedReplica= */ false);
         this.context = context;
         this.faults = context.faults();
         this.random = context.random();
