@@ -29,7 +29,8 @@ public final class NodeLog {
 
     private record Reset(LogId lastIncluded, CompletableFuture<Void> durable) {}
 
-    private volatile @Nullable Reset lastReset;
+    /** The last reset, until a compaction is requested after it. */
+    private volatile @Nullable Reset uncompactedReset;
 
     @Inject
     public NodeLog(LogStore store, RecoveredLog recovered, NodeSettings settings) {
@@ -66,20 +67,21 @@ public final class NodeLog {
         lastCommand = lastIncluded;
         tail.clear();
         CompletionStage<Void> durable = store.reset(lastIncluded);
-        lastReset = new Reset(lastIncluded, durable.toCompletableFuture());
+        uncompactedReset = new Reset(lastIncluded, durable.toCompletableFuture());
         return durable;
     }
 
     /**
      * Lets the store delete the entries that a waiting reset will remove, because the writes before that reset may need
-     * their space. From any thread; the store is called on the {@code raft} loop.
+     * their space. Asks only once, because a store may answer each request with another report of its full disk. From
+     * any thread; the store is called on the {@code raft} loop.
      */
     public void compactAheadOfReset(Executor raft) {
-        Reset reset = lastReset;
+        Reset reset = uncompactedReset;
         if (reset != null && !reset.durable().isDone()) {
             raft.execute(() -> {
-                if (baseIndex == reset.lastIncluded().index()) { // otherwise a later request includes this one
-                    store.compact(reset.lastIncluded());
+                if (reset.equals(uncompactedReset)) {
+                    compact(reset.lastIncluded());
                 }
             });
         }
@@ -88,6 +90,7 @@ public final class NodeLog {
     /** Removes the entries up to {@code upTo}, which a snapshot contains. */
     public void compact(LogId upTo) {
         baseIndex = upTo.index();
+        uncompactedReset = null;
         store.compact(upTo);
     }
 
