@@ -14,21 +14,28 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** A backup of all groups of a host, with its manifest. */
-final class AllGroupsSample implements Sample {
+/** A backup of all groups of a host, with its manifest, which may record a second host as silent. */
+record AllGroupsSample(boolean hasSilentHost) implements Sample {
     private static final Map<GroupId, Integer> COMMANDS = Map.of(GroupId.of("a"), 5, GroupId.of("b"), 7);
 
     @Override
     public void write(Path directory) throws Exception {
         String address = "127.0.0.1:" + LoopbackPorts.next();
-        try (RaftServer server = host(directory.resolve("source")).http(address).start()) {
+        RaftServerBuilder source = host(directory.resolve("source")).http(address);
+        if (hasSilentHost) {
+            source.members(Nodes.SELF, "n2=127.0.0.1:" + LoopbackPorts.next());
+        }
+        try (RaftServer server = source.start()) {
             COMMANDS.forEach((group, count) -> Ledger.send(
                     Nodes.serving(server.host().group(group).members(Nodes.SELF).start()), 0, count));
             List<String> command = Jvm.command(Main.class);
             command.addAll(
                     List.of("backup", directory.resolve("backup").toString(), "--all-groups", "--server", address));
             assertThat(new ProcessBuilder(command).inheritIO().start().waitFor())
-                    .isZero();
+                    .isEqualTo(hasSilentHost ? 1 : 0);
+        }
+        if (hasSilentHost) {
+            assertThat(directory.resolve("backup/raftkit.manifest")).content().contains("silent n2 ");
         }
     }
 

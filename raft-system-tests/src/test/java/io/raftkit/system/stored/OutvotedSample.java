@@ -13,6 +13,11 @@ final class OutvotedSample implements Sample {
 
     @Override
     public void write(Path directory) throws Exception {
+        outvoteThird(directory).snapshot().join();
+    }
+
+    /** Returns the third node once it has applied 30 commands wrongly, and has stored the verdict. */
+    static RaftNode outvoteThird(Path directory) {
         List<RaftServerBuilder> builders = Nodes.three(directory, Ledger::server);
         builders.get(2).stateMachine(Ledger.PROTOCOL.stateMachine(new Ledger("wrong")));
         List<RaftNode> nodes =
@@ -23,7 +28,7 @@ final class OutvotedSample implements Sample {
                 "the note", () -> Files.exists(note) && Files.readString(note).startsWith("outvoted"));
         long last = nodes.get(0).status().lastIndex();
         Eventually.holds("all entries at n3", () -> nodes.get(2).status().lastApplied() >= last);
-        nodes.get(2).snapshot().join();
+        return nodes.get(2);
     }
 
     @Override

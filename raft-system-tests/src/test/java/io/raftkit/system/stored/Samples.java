@@ -39,7 +39,7 @@ final class Samples {
             samples.put("moved", new MovedSample());
             samples.put("outvoted", new OutvotedSample());
             samples.put("backups", new BackupsSample());
-            samples.put("all-groups", new AllGroupsSample());
+            samples.put("all-groups", new AllGroupsSample(false));
             samples.put("placement", new PlacementSample());
             samples.put("lock-timeout", new LockTimeoutSample());
             samples.put("upgrade-test", new UpgradeTestSample());
@@ -49,6 +49,13 @@ final class Samples {
         if (isAtLeast(version, "0.5.0")) {
             samples.put("converted", new ConvertedSample());
             samples.put("checkpoint", new CheckpointSample());
+        }
+        if (isAtLeast(version, "0.6.0")) {
+            samples.put("custom-store", new CustomStoreSample());
+            samples.put("last-event", new LastEventSample());
+            samples.put("http-backup", new HttpBackupSample());
+            samples.put("silent-host", new AllGroupsSample(true));
+            samples.put("accepted", new AcceptedSample());
         }
         return samples;
     }
