@@ -42,6 +42,9 @@ final class Application {
     /** How that release changes the logic. All earlier ones have guarded their changes. */
     Logic logic = Logic.GUARDED;
 
+    /** The accounts of each declared state so far, by the hash of its books. */
+    final Map<Long, Accounts> accounts = new HashMap<>();
+
     boolean isDeclared;
     boolean isOnDisk;
 

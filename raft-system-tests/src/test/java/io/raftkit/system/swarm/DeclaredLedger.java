@@ -23,6 +23,7 @@ final class DeclaredLedger<C extends Release.Command, S extends Release.State<S>
     @Override
     public String apply(ApplyContext context, C command) {
         setState(state().after(command, ledger.apply(context, command, state().books())));
+        requireCommonAccounts();
         return ledger.result(state().books());
     }
 
@@ -45,5 +46,15 @@ final class DeclaredLedger<C extends Release.Command, S extends Release.State<S>
     public void restore(InputStream source) throws IOException {
         super.restore(source);
         ledger.restored(state().books());
+        requireCommonAccounts();
+    }
+
+    private void requireCommonAccounts() {
+        Accounts own = state().accounts();
+        Accounts common =
+                ledger.application.accounts.computeIfAbsent(state().books().hash(), any -> own);
+        Replica replica = ledger.replica();
+        replica.group.expect(
+                own.equals(common), "No Acknowledged Write Lost", () -> replica + " has " + own + ", not " + common);
     }
 }

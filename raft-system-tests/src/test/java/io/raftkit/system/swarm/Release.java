@@ -19,21 +19,23 @@ record Release<C extends Release.Command, S extends Release.State<S>>(
     static final Release<First.Post, FirstState> UNTYPED = new Release<>(
             Codec.of(post -> Bytes.utf8(post.text()), bytes -> new First.Post(bytes.toUtf8())),
             First.Post::new,
-            new FirstState(Books.EMPTY, ""));
+            new FirstState(Books.EMPTY, Accounts.EMPTY, ""));
 
     static final Release<First, FirstState> FIRST =
             new Release<>(JsonCodec.of(First.class), First.Post::new, UNTYPED.initial);
 
     /** Adds a field to a command and to the state. */
     static final Release<WithBonus, StateWithBonus> ADDS_FIELDS = new Release<>(
-            JsonCodec.of(WithBonus.class), text -> new WithBonus.Post(text, 0), new StateWithBonus(Books.EMPTY, "", 0));
+            JsonCodec.of(WithBonus.class),
+            text -> new WithBonus.Post(text, 0),
+            new StateWithBonus(Books.EMPTY, Accounts.EMPTY, "", 0));
 
     static final Release<WithoutWaiting, FirstState> REMOVES_COMMAND =
             new Release<>(JsonCodec.of(WithoutWaiting.class), WithoutWaiting.Post::new, UNTYPED.initial);
 
     /** Removes a command, and its field in the state. */
-    static final Release<WithoutWaiting, StateWithoutWaiting> REMOVES_FEATURE =
-            new Release<>(REMOVES_COMMAND.codec, WithoutWaiting.Post::new, new StateWithoutWaiting(Books.EMPTY));
+    static final Release<WithoutWaiting, StateWithoutWaiting> REMOVES_FEATURE = new Release<>(
+            REMOVES_COMMAND.codec, WithoutWaiting.Post::new, new StateWithoutWaiting(Books.EMPTY, Accounts.EMPTY));
 
     interface Command {
         String text();
@@ -45,6 +47,8 @@ record Release<C extends Release.Command, S extends Release.State<S>>(
 
     interface State<S> {
         Books books();
+
+        Accounts accounts();
 
         S after(Command command, Books next);
     }
@@ -65,43 +69,50 @@ record Release<C extends Release.Command, S extends Release.State<S>>(
         record Post(String text) implements WithoutWaiting {}
     }
 
-    record FirstState(Books books, String waiting) implements State<FirstState> {
+    record FirstState(Books books, Accounts accounts, String waiting) implements State<FirstState> {
         @Override
         public FirstState after(Command command, Books next) {
-            return new FirstState(next, command instanceof First.Wait ? command.text() : "");
+            return new FirstState(next, accounts.after(next), command instanceof First.Wait ? command.text() : "");
         }
     }
 
     interface Reordered {
         /** Has the name of the original, and so the same schema. */
-        record FirstState(String waiting, Books books) implements State<Reordered.FirstState> {
+        record FirstState(String waiting, Accounts accounts, Books books) implements State<Reordered.FirstState> {
             @Override
             public Reordered.FirstState after(Command command, Books next) {
-                return new Reordered.FirstState(command instanceof First.Wait ? command.text() : "", next);
+                return new Reordered.FirstState(
+                        command instanceof First.Wait ? command.text() : "", accounts.after(next), next);
             }
         }
     }
 
     record StateWithBonus(
-            Books books, String waiting, @Since(2) long bonuses) implements State<StateWithBonus> {
+            Books books,
+            Accounts accounts,
+            String waiting,
+            @Since(2) long bonuses) implements State<StateWithBonus> {
         @Override
         public StateWithBonus after(Command command, Books next) {
             return new StateWithBonus(
-                    next, command instanceof WithBonus.Wait ? command.text() : "", bonuses + command.bonus());
+                    next,
+                    accounts.after(next),
+                    command instanceof WithBonus.Wait ? command.text() : "",
+                    bonuses + command.bonus());
         }
     }
 
-    record StateWithoutWaiting(Books books) implements State<StateWithoutWaiting> {
+    record StateWithoutWaiting(Books books, Accounts accounts) implements State<StateWithoutWaiting> {
         @Override
         public StateWithoutWaiting after(Command command, Books next) {
-            return new StateWithoutWaiting(next);
+            return new StateWithoutWaiting(next, accounts.after(next));
         }
     }
 
     /** This release with the fields of its state swapped, unless it changes the state anyway. */
     Release<C, ?> reordered() {
         return initial.equals(UNTYPED.initial)
-                ? new Release<>(codec, post, new Reordered.FirstState("", Books.EMPTY))
+                ? new Release<>(codec, post, new Reordered.FirstState("", Accounts.EMPTY, Books.EMPTY))
                 : this;
     }
 
