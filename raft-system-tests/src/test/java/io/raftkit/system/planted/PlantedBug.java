@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bug to plant into the production code, described by a file in the folder {@code planted}:
+ * A bug to plant into the production code or the simulated operator, described by a file in the folder {@code planted}:
  *
  * <pre>
  * # A sentence that says what is broken.

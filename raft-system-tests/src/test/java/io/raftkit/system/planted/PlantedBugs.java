@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 
 /**
- * Plants each bug of a folder into the production code, and checks that a simulation finds it within a limited number
+ * Plants each bug of a folder into the simulated code, and checks that a simulation finds it within a limited number
  * of seeds. Also checks that the simulation finds nothing without a bug.
  *
  * <p>{@code -Draftkit.planted=NAME} tests one bug, {@code -Draftkit.planted.seeds=N} sets the number of seeds. If most

@@ -51,8 +51,12 @@ final class DataComparison {
     private void ask(Replica member, Function<RaftNode, CompletableFuture<?>> request) {
         member.node().ifPresent(node -> {
             CompletableFuture<?> answer = request.apply(node);
-            open.add(() -> answer.isDone() || member.node().filter(node::equals).isEmpty());
+            open.add(() -> hasEnded(member, node, answer));
         });
+    }
+
+    private static boolean hasEnded(Replica member, RaftNode asked, CompletableFuture<?> answer) {
+        return answer.isDone() || member.node().filter(asked::equals).isEmpty();
     }
 
     /** A member that lags may not have reached the wrong command, so each must have applied what is committed. */
@@ -118,7 +122,9 @@ final class DataComparison {
         boolean isAlone = DivergenceRepair.isOutvoted(node)
                 && members(true).size() == group.members().size() - 1
                 && swarm.application.releaseOn(source.id()) == swarm.application.releaseOn(wrong.id());
-        return (isAlone ? node.rebuildState() : node.rebuildState(source.id())).whenComplete((index, failure) -> {
+        CompletableFuture<Long> rebuilt = isAlone ? node.rebuildState() : node.rebuildState(source.id());
+        wrong.copies.advisedWhile(() -> !hasEnded(wrong, node, rebuilt));
+        return rebuilt.whenComplete((index, failure) -> {
             if (failure == null) {
                 swarm.coverage.add(FeatureKind.DIVERGENCE);
                 group.expect(

@@ -95,11 +95,20 @@ final class Divergence extends Feature {
                     letMembersCompare(swarm, group, isDelayed ? 16 << runs : 8);
                 }
             }
-            swarm.exempts(
-                    swarm.historyOf(group).hasHadBadRelease()
-                            ? Exemption.ALL_WRONG_BY_RELEASE
-                            : Exemption.ALL_WRONG_BY_SPREAD,
-                    swarm.members(group).stream().noneMatch(Replica::isCorrect));
+            if (swarm.members(group).stream().noneMatch(Replica::isCorrect)) {
+                requireExcuseForAllWrong(swarm, group);
+            }
+        }
+    }
+
+    private static void requireExcuseForAllWrong(Swarm swarm, Group group) {
+        boolean hasHadBadRelease = swarm.historyOf(group).hasHadBadRelease();
+        boolean hasSpreadUnaided = swarm.replicas(group).stream().noneMatch(any -> any.wrongBy == StateOrigin.ADVICE);
+        if (!swarm.exempts(Exemption.ALL_WRONG_BY_RELEASE, hasHadBadRelease)
+                && !swarm.exempts(Exemption.ALL_WRONG_BY_SPREAD, hasSpreadUnaided)) {
+            throw group.failure(
+                    Operator.NO_HARMFUL_ADVICE,
+                    "a rebuild has overwritten a correct state, and none is left" + swarm.operator.describe(group));
         }
     }
 

@@ -22,6 +22,9 @@ final class DivergenceRepair {
     /** When faults or incomparable states have last kept an alarm from ending. */
     private long undecidableAt;
 
+    /** When a member was last seen to catch up during an alarm. */
+    private long catchingUpAt;
+
     DivergenceRepair(Swarm swarm) {
         this.swarm = swarm;
     }
@@ -77,14 +80,16 @@ final class DivergenceRepair {
         }
         boolean isOutvoted = isOutvoted(node);
         if (!swarm.historyOf(replica.group).hasDiverged() && !Rebuilds.hasFallenBack(node)) {
-            if (swarm.hasFaults()
-                    || isAnyCatchingUp(replica.group)
-                    || cannotBeDecided(replica.group)
-                    || lacksHashOfHungMember(replica.group, node)) {
+            if (!swarm.hasFaults() && isAnyCatchingUp(replica.group)) {
+                catchingUpAt = swarm.time().now();
+            }
+            if (swarm.hasFaults() || cannotBeDecided(replica.group) || lacksHashOfHungMember(replica.group, node)) {
                 undecidableAt = swarm.time().now();
             }
-            long decidableRounds = (swarm.time().now() - undecidableAt) / swarm.timeout();
-            boolean isTolerable = !isOutvoted && Math.min(age, decidableRounds) < ROUNDS_UNTIL_COMPARED;
+            boolean isTolerable = !isOutvoted
+                    && (age < ROUNDS_UNTIL_COMPARED
+                            || isRecent(undecidableAt)
+                            || swarm.exempts(Exemption.ALARM_DURING_CATCH_UP, isRecent(catchingUpAt)));
             replica.group.expect(
                     isTolerable,
                     Operator.NO_FALSE_ALARM,
@@ -102,6 +107,10 @@ final class DivergenceRepair {
             }
             compareData(replica.group);
         }
+    }
+
+    private boolean isRecent(long time) {
+        return swarm.time().now() - time < ROUNDS_UNTIL_COMPARED * swarm.timeout();
     }
 
     void compareData(Group group) {

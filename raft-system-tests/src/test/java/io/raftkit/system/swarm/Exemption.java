@@ -9,7 +9,7 @@ public enum Exemption {
             "a release without its guard has made all members wrong alike",
             "guides/VERSIONS.md#what-raftkit-cannot-detect"),
     ALL_WRONG_BY_SPREAD(
-            "the correct states were lost, or overwritten by a member that was not outvoted yet",
+            "the correct states were lost, or overwritten by snapshots that no advice had asked for",
             "reference/LIMITATIONS.md#bugs-in-a-state-machine"),
     WRONG_MAJORITY(
             "a correct member is outvoted by a majority that was wrong before the first mismatch",
@@ -19,6 +19,9 @@ public enum Exemption {
             "reference/LIMITATIONS.md#bugs-in-a-state-machine"),
     UNDECIDABLE_ALARM(
             "results vary, and the alarm stays because the equal states cannot be compared",
+            "operations/OPERATIONS.md#what-a-server-does-until-the-repair"),
+    ALARM_DURING_CATCH_UP(
+            "results vary, and the alarm lasts longer because a member that catches up cannot hash its state",
             "operations/OPERATIONS.md#what-a-server-does-until-the-repair"),
     DELAYED_ALARM(
             "results vary, so the members compare rarely, and no prompt alarm is required",

@@ -78,7 +78,7 @@ final class Ledger {
         replica().failsNextCommand = false;
         Books after = new Books(hash, error, dueAt, command.text());
         swarm.historyOf(replica().group).applied(replica(), context.index(), before, after);
-        return became(after);
+        return became(after, StateOrigin.OWN);
     }
 
     void beforeCommit() throws NoSpaceException {
@@ -91,11 +91,11 @@ final class Ledger {
     /** Lets the simulation know a state that was read from a snapshot or a file, and returns it. */
     Books restored(Books books) {
         replica().forgetResults();
-        return became(books);
+        return became(books, replica().opened);
     }
 
-    private Books became(Books books) {
-        replica().books = books;
+    private Books became(Books books, StateOrigin origin) {
+        replica().became(books, origin);
         if (!replica().isCorrect()) {
             swarm.historyOf(replica().group).isWrong(replica());
         }

@@ -43,6 +43,7 @@ final class LedgerOnDisk<C extends Release.Command> extends PlainLedger<C>
         if (Files.exists(file())) {
             try (var source = new DataInputStream(new ByteArrayInputStream(Files.readAllBytes(file())))) {
                 position = Bytes.wrap(source.readNBytes(source.readInt()));
+                ledger.replica().opened = StateOrigin.OWN;
                 books = ledger.restored(Books.readFrom(source));
             } catch (IOException e) {
                 throw new StorageException("cannot read " + file() + ": " + e, e);

@@ -207,7 +207,8 @@ final class Operator {
     String describe(Group group) {
         return "; members " + group.members() + ", " + group.levels() + ", committed " + group.commitIndex()
                 + swarm.replicas(group).stream()
-                        .map(replica -> "\n    " + replica + (replica.isCorrect() ? "" : " (wrong state)") + ": "
+                        .map(replica -> "\n    " + replica
+                                + (replica.isCorrect() ? "" : " (wrong state: " + replica.wrongBy + ")") + ": "
                                 + replica.node()
                                         .map(node -> node.status().role() + ", applied "
                                                 + node.status().lastApplied() + ", "

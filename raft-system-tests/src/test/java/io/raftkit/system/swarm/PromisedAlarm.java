@@ -61,13 +61,12 @@ final class PromisedAlarm {
         });
         List<Replica> correct =
                 swarm.members(group).stream().filter(Replica::isCorrect).toList();
-        long repairedFrom = group.commitIndex();
         swarm.operator.differences.compareData(group);
         swarm.operator.makeHealthy();
         Divergence.requireEqualStates(swarm);
-        // The operator rebuilds no correct member, but a wrong leader's snapshot can overwrite it: ALL_WRONG_BY_SPREAD.
-        boolean hasCorrectState = correct.stream().anyMatch(member -> member.copiedAt < repairedFrom);
-        if (hasCorrectState && !swarm.members(group).stream().allMatch(Replica::isCorrect)) {
+        // Without faults, only the snapshot that a wrong leader offers may overwrite a correct member.
+        boolean isExcused = correct.stream().allMatch(member -> member.wrongBy == StateOrigin.LEADER);
+        if (!isExcused && !swarm.members(group).stream().allMatch(Replica::isCorrect)) {
             throw group.failure(
                     Operator.NO_HARMFUL_ADVICE,
                     "the repair has lost the correct state" + swarm.operator.describe(group));

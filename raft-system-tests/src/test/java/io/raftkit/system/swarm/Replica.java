@@ -15,9 +15,17 @@ final class Replica {
     final Group group;
     final Machine machine;
     final DiskContents disk;
+    final Copies copies;
 
     /** The last state that its state machine has had. */
     Books books = Books.EMPTY;
+
+    /** The origin of the snapshot, checkpoint or state on disk that it has opened last. */
+    StateOrigin opened = StateOrigin.OWN;
+
+    /** The origin of the wrong state that has last replaced a correct one; null while its state is correct. */
+    @Nullable
+    StateOrigin wrongBy;
 
     /** The last entry of the latest snapshot that it has received. */
     long copiedAt;
@@ -60,6 +68,7 @@ final class Replica {
         this.group = group;
         this.machine = machine;
         this.disk = disk;
+        this.copies = new Copies(machine.id());
     }
 
     NodeId id() {
@@ -81,6 +90,15 @@ final class Replica {
     /** Whether its state is free of wrongly applied commands. */
     boolean isCorrect() {
         return books.error() == 0;
+    }
+
+    void became(Books next, StateOrigin origin) {
+        books = next;
+        if (isCorrect()) {
+            wrongBy = null;
+        } else if (wrongBy == null) {
+            wrongBy = origin;
+        }
     }
 
     void applied(long index, boolean isWrong) {

@@ -314,6 +314,7 @@ public final class Swarm implements Extension {
                     .findFirst()
                     .orElseThrow();
             known = new Replica(group, machine, disk);
+            group.observers().add(known.copies);
             replicas.put(disk.incarnation(), known);
         }
         return known;

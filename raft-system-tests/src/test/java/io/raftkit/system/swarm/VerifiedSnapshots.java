@@ -53,6 +53,7 @@ record VerifiedSnapshots(SnapshotStore store, Replica replica) implements Snapsh
 
     @Override
     public Optional<InputStream> openCheckpoint() {
+        replica.opened = StateOrigin.OWN;
         return replica.checkpoint.isEmpty() ? Optional.empty() : Optional.of(replica.checkpoint.asInputStream());
     }
 
@@ -86,6 +87,7 @@ record VerifiedSnapshots(SnapshotStore store, Replica replica) implements Snapsh
         if (replica.failsToOpen.getAsBoolean()) {
             throw new IOException("the snapshot store is unavailable");
         }
+        replica.opened = replica.copies.originOf(snapshot);
         return store.open(snapshot);
     }
 
@@ -137,6 +139,7 @@ record VerifiedSnapshots(SnapshotStore store, Replica replica) implements Snapsh
             @Override
             public Snapshot commit() throws IOException {
                 replica.copiedAt = announced.index();
+                replica.copies.stored(announced);
                 return committed(partial.commit());
             }
 
