@@ -359,6 +359,10 @@ final class TestCore {
         return Given.ids(members).filter(id -> !id.equals(N1));
     }
 
+    void shouldNotLead() {
+        core.setBehind(true);
+    }
+
     boolean isQuiet() {
         return core.isQuiet();
     }

@@ -184,9 +184,9 @@ class TransferTargetTest {
 
     /** Its heartbeats continue, so the followers would not start an election. */
     @Test
-    void aLeaderWhoseDiskIsStalledForAnElectionTimeoutHandsOver() {
+    void aLeaderWhoseDiskIsStalledForThreeElectionTimeoutsHandsOver() {
         leader.proposes("x");
-        assertThat(asked(runs(leader, 900, N2, N3))).isEmpty();
+        assertThat(asked(runs(leader, 2_900, N2, N3))).isEmpty();
         assertThat(asked(runs(leader, 100, N2, N3))).hasSize(1);
         assertThat(only(Effect.Reject.class, leader.proposes("y"))).hasSize(1);
     }
@@ -201,13 +201,21 @@ class TransferTargetTest {
         assertThat(leader.status().isLeader()).isTrue();
     }
 
-    /**
-     * Each attempt takes an election timeout. After three, it stops sending heartbeats so that others can start an
-     * election.
-     */
+    /** The attempt takes an election timeout. Then it stops sending heartbeats so that others can start an election. */
     @Test
-    void aLeaderWithAStalledDiskStepsDownAfterThreeElectionTimeouts() {
+    void aLeaderWithAStalledDiskStepsDownAfterFourElectionTimeouts() {
         leader.proposes("x");
+        assertThat(asked(runs(leader, 3_900, N2, N3))).hasSize(1);
+        assertThat(leader.status().isLeader()).isTrue();
+        runs(leader, 100, N2, N3);
+        assertThat(leader.status().role()).isEqualTo(ServerRole.FOLLOWER);
+    }
+
+    /** It refuses commands meanwhile. */
+    @Test
+    void aLeaderWithAFullDiskHandsOverAfterOneElectionTimeoutAndStepsDownAfterThree() {
+        leader.proposes("x");
+        leader.shouldNotLead();
         assertThat(asked(runs(leader, 1_000, N2, N3))).hasSize(1);
         assertThat(asked(runs(leader, 1_100, N2, N3))).as("again").hasSize(1);
         assertThat(leader.status().isLeader()).isTrue();
@@ -221,13 +229,13 @@ class TransferTargetTest {
 
     /** The only server of a cluster. */
     @Test
-    void aLeaderWithoutFollowersGivesUpOnlyAfterThreeElectionTimeouts() {
+    void aLeaderWithoutFollowersGivesUpOnlyAfterFourElectionTimeouts() {
         TestCore alone = TestCore.of(1).start();
         alone.timesOut();
         alone.persistsEverything();
         alone.persistsEverything();
         alone.proposes("x");
-        assertThat(runs(alone, 2_900)).isEmpty();
+        assertThat(runs(alone, 3_900)).isEmpty();
         assertThat(alone.after(100).ticks()).containsExactly(roleChanged());
         alone.persistsEverything();
         alone.timesOut();

@@ -14,10 +14,7 @@ import org.slf4j.LoggerFactory;
 final class DiskWatch {
     private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
 
-    /**
-     * Election timeouts until the log counts as hung. A single group gives up leadership after one timeout; this limit
-     * is higher because it moves the leaders of all groups.
-     */
+    /** Election timeouts until the log counts as hung: as many as a standalone leader waits for its disk. */
     private static final int MAX_TIMEOUTS = 3;
 
     private final NodeId self;
