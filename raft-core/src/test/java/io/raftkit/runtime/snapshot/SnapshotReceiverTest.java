@@ -44,12 +44,14 @@ import org.junit.jupiter.api.Test;
 /** Which snapshot a follower fetches, and how often, when the leader repeats its offers. */
 class SnapshotReceiverTest {
     private static final NodeId LEADER = NodeId.of("n2");
+    private static final NodeId FOLLOWER = NodeId.of("n3");
     private static final Incarnation INCARNATION = new Incarnation(new UUID(1, 2));
     private static final Bytes STATE = Bytes.utf8("0123456789");
 
     private final VirtualLoop loop = new VirtualLoop();
     private final Store store = new Store();
     private final List<Long> requestedOffsets = new ArrayList<>();
+    private final List<NodeId> sources = new ArrayList<>();
     private SnapshotReceiver receiver = started();
 
     /** Counts the downloads, and can be full. */
@@ -101,6 +103,7 @@ class SnapshotReceiverTest {
         public void send(NodeId to, Envelope envelope) {
             if (envelope.message() instanceof Message.FetchSnapshot request && request.length() > 0) {
                 requestedOffsets.add(request.offset());
+                sources.add(to);
             }
         }
 
@@ -167,6 +170,69 @@ class SnapshotReceiverTest {
         sends(offered, 6, 8);
         loop.run();
         assertThat(requestedOffsets).containsExactly(0L, 2L);
+    }
+
+    /** Begins a download from the leader, whose only piece does not arrive. */
+    private Snapshot requestedFromLeader() throws IOException {
+        Snapshot offered = snapshot(10);
+        offers(offered, 11);
+        sends(offered, 0, 0);
+        loop.run();
+        return offered;
+    }
+
+    private void followerHolds(Snapshot snapshot) {
+        receiver.onPiece(FOLLOWER, new Message.SnapshotPiece(new SnapshotChunk(snapshot.id(), 0, Bytes.EMPTY)));
+        loop.run();
+    }
+
+    private void timeoutPasses(Snapshot offered) {
+        loop.pass(RaftConfig.DEFAULTS.electionTimeout());
+        offers(offered, 11);
+        loop.run();
+    }
+
+    @Test
+    void latePiecesAreRequestedAgainOnlyWhenTheEmptyPieceAfterThemArrives() throws IOException {
+        Snapshot offered = requestedFromLeader();
+        timeoutPasses(offered);
+        sends(offered, 0, 0);
+        loop.run();
+        assertThat(sources).containsExactly(LEADER);
+        sends(offered, 10, 10);
+        sends(offered, 10, 10);
+        loop.run();
+        assertThat(sources).containsExactly(LEADER, LEADER);
+    }
+
+    @Test
+    void aSourceThatAnswersButCannotReadIsReplaced() throws IOException {
+        Snapshot offered = requestedFromLeader();
+        followerHolds(offered);
+        timeoutPasses(offered);
+        sends(offered, 10, 10);
+        loop.run();
+        assertThat(sources).containsExactly(LEADER, FOLLOWER);
+    }
+
+    @Test
+    void aSourceIsReplacedAtOnceWhenItsConnectionCloses() throws IOException {
+        followerHolds(requestedFromLeader());
+        assertThat(sources).containsExactly(LEADER);
+        receiver.disconnected(LEADER);
+        loop.run();
+        assertThat(sources).containsExactly(LEADER, FOLLOWER);
+    }
+
+    @Test
+    void aSilentSourceIsReplacedAfterFourElectionTimeouts() throws IOException {
+        Snapshot offered = requestedFromLeader();
+        for (int i = 0; i < 4; i++) {
+            assertThat(sources).containsExactly(LEADER);
+            timeoutPasses(offered);
+            followerHolds(offered);
+        }
+        assertThat(sources).containsExactly(LEADER, FOLLOWER);
     }
 
     @Test
