@@ -15,12 +15,14 @@ import io.raftkit.model.RaftConfig;
 import io.raftkit.model.Risk;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
+import io.raftkit.spi.Transport;
 import io.raftkit.typed.Codec;
 import io.raftkit.typed.DeclaredStateMachine;
 import io.raftkit.typed.Protocol;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -175,6 +177,30 @@ class ComparedStatesTest {
             assertThat(run(10, 1)).isEmpty();
             assertThat(IDS).allMatch(each -> health(each).isReady());
         }
+    }
+
+    @Test
+    void anUpgradeEndsTheBackoffAlthoughTheTransportReportsNoRestart() {
+        captures = Captures.REORDERED;
+        startAll((id, node) -> node.transport(reportingOnlyMessages(id)));
+        sumOf("n1").word = "balanse ";
+        assertThat(run(60, 1)).contains("n1");
+        cluster.stop("n3");
+        captures = Captures.PLAIN;
+        start("n3", node -> node.applicationVersion(1));
+        run(3, 1);
+        assertThat(run(1, 1)).isEmpty();
+    }
+
+    private Transport reportingOnlyMessages(String id) {
+        Transport transport = cluster.network.transport(NodeId.of(id));
+        return (Transport) Proxy.newProxyInstance(
+                Transport.class.getClassLoader(), new Class<?>[] {Transport.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("start")) {
+                        arguments[1] = (Transport.Receiver) ((Transport.Receiver) arguments[1])::receive;
+                    }
+                    return method.invoke(transport, arguments);
+                });
     }
 
     @Test
