@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param heartbeatInterval how often a leader without new entries sends a heartbeat
  * @param requestTimeout after this time, the outcome of a proposal is reported as unknown, and a read fails
  * @param maxCommandBytes maximum size of a command
- * @param maxBatchBytes maximum size of all entries in one AppendEntries; a larger entry is sent alone
+ * @param maxBatchBytes maximum size of the entries that are appended, sent or applied at once; a larger entry is alone
  * @param maxInFlightMessages maximum number of ranges of the log in flight to one follower; a range larger than {@code
  *     maxBatchBytes} is sent as several AppendEntries
  * @param maxInFlightBytes maximum size of entries in flight to one follower, measured as the heap that they take there;

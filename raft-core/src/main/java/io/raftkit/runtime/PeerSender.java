@@ -4,20 +4,27 @@ import io.raftkit.consensus.Effect;
 import io.raftkit.consensus.Input;
 import io.raftkit.consensus.Message;
 import io.raftkit.consensus.RaftCore;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.Proposal;
 import io.raftkit.runtime.apply.SnapshotRequests;
 import io.raftkit.runtime.membership.JoinRequests;
 import io.raftkit.runtime.node.NodeLog;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.Peers;
 import io.raftkit.runtime.replication.Replicator;
+import io.raftkit.runtime.replication.ShortMessages;
 import io.raftkit.runtime.request.PendingProposals;
 import io.raftkit.runtime.request.PendingReads;
 import io.raftkit.runtime.snapshot.SnapshotSender;
 import jakarta.inject.Inject;
+import java.util.List;
 
 /** Performs the effects that send messages, entries and snapshots to other servers. On the raft loop. */
 @NodeScope
 final class PeerSender {
+    /** About the bytes of a forwarded proposal in a message, besides its command. */
+    private static final int PROPOSAL_OVERHEAD_BYTES = 32;
+
     private final RaftCore core;
     private final PublishedStatus status;
     private final NodeLog log;
@@ -57,9 +64,21 @@ final class PeerSender {
         if (effect.message() instanceof Message.ReadIndex message) {
             reads.forwarded(message);
         } else if (effect.message() instanceof Message.ForwardProposals message) {
-            proposals.forwarded(message);
+            forward(effect.to(), message);
+            return;
         }
         peers.send(effect.to(), effect.message() instanceof Message.Join join ? joins.signed(join) : effect.message());
+    }
+
+    private void forward(NodeId leader, Message.ForwardProposals batch) {
+        proposals.forwarded(batch);
+        for (List<Proposal> part : ShortMessages.split(batch.proposals(), PeerSender::sizeOf, peers, leader)) {
+            peers.send(leader, new Message.ForwardProposals(part));
+        }
+    }
+
+    private static int sizeOf(Proposal proposal) {
+        return proposal.command().length() + PROPOSAL_OVERHEAD_BYTES;
     }
 
     void replicate(Effect.Replicate effect) {

@@ -11,7 +11,9 @@ import static io.raftkit.consensus.TestCore.N2;
 import static io.raftkit.consensus.TestCore.N3;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkit.model.Bytes;
 import io.raftkit.model.LogId;
+import io.raftkit.model.Proposal;
 import io.raftkit.model.ServerRole;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -102,6 +104,31 @@ class CheckQuorumTest {
         TestCore leader = TestCore.of(3).start().leads();
         leader.after(900).receives(TestCore.N4, accepted(2, "2@2", 2));
         leader.after(200).ticks();
+        assertThat(leader.status().isLeader()).isFalse();
+    }
+
+    private static Input forwardedBy(String origin) {
+        return new Input.Propose(List.of(new Proposal(request(origin, "x"), Bytes.EMPTY)));
+    }
+
+    @Test
+    void forwardedCommandsKeepALeaderForAnElectionTimeoutButConfirmNoRead() {
+        TestCore leader = TestCore.of(3).start().leads();
+        leader.reads(request("n1", "a"));
+        for (int i = 0; i < 5; i++) {
+            assertThat(leader.after(900).steps(forwardedBy("n2"))).noneMatch(Effect.ReadReady.class::isInstance);
+        }
+        assertThat(leader.status().isLeader()).isTrue();
+        leader.after(1_000).ticks();
+        assertThat(leader.status().isLeader()).isFalse();
+    }
+
+    @Test
+    void commandsOfAMinorityDoNotKeepALeader() {
+        TestCore leader = TestCore.of(5).start().leads();
+        leader.after(900);
+        List.of("n1", "n2", "n9").forEach(origin -> leader.steps(forwardedBy(origin)));
+        leader.after(100).ticks();
         assertThat(leader.status().isLeader()).isFalse();
     }
 }

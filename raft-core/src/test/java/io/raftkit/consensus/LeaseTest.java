@@ -73,6 +73,13 @@ class LeaseTest {
     }
 
     @Test
+    void anAnswerToAnInquiryGrantsNoLease() {
+        sendsHeartbeat(leader);
+        leader.receives(N2, acceptedInRound(2, Inquiry.ROUND, "2@2"));
+        assertThat(isAnsweredByLease(leader)).isFalse();
+    }
+
+    @Test
     void readsThatMayNotUseTheLeaseNeedARound() {
         sendsHeartbeat(leader, N2);
         assertThat(only(Effect.Replicate.class, leader.reads(READ))).hasSize(1);

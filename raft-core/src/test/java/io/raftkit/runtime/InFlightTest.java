@@ -3,6 +3,7 @@ package io.raftkit.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.consensus.Effect;
+import io.raftkit.consensus.Inquiry;
 import io.raftkit.consensus.Message;
 import io.raftkit.fixtures.VirtualLoop;
 import io.raftkit.memory.MemoryLogStore;
@@ -57,8 +58,8 @@ class InFlightTest {
 
         @Override
         public void send(NodeId to, Envelope envelope) {
-            List<LogEntry> entries = ((Message.AppendEntries) envelope.message()).entries();
-            lastIndexes.add(entries.get(entries.size() - 1).index());
+            Message.AppendEntries request = (Message.AppendEntries) envelope.message();
+            lastIndexes.add(request.previous().index() + request.entries().size());
         }
 
         @Override
@@ -122,5 +123,30 @@ class InFlightTest {
         loop.pass(RaftConfig.DEFAULTS.electionTimeout());
         groups.forEach(Replicator::acknowledgedByActiveFollowers);
         assertThat(host.inFlightBytes()).isZero();
+    }
+
+    @Test
+    void anInquiryNamesNoEntryThatIsStillHeldBack() {
+        Replicator replicator = replicator(3);
+        LogId last = new LogId(1, ENTRIES);
+        replicator.replicate(new Effect.Replicate(FOLLOWER, 1, 0, LogId.ZERO, last, 0));
+        replicator.replicate(new Effect.Replicate(FOLLOWER, 1, Inquiry.ROUND, last, last, 0));
+        assertThat(sent.lastIndexes).containsExactly(1L, 2L, 3L, 3L);
+    }
+
+    @Test
+    void eachLossHalvesTheWindowAndEachRoundTripDoublesItUpToItsLimit() {
+        Replicator replicator = replicator(8);
+        Effect.Replicate all = new Effect.Replicate(FOLLOWER, 1, 0, LogId.ZERO, new LogId(1, ENTRIES), 0);
+        replicator.replicate(all);
+        replicator.replicate(all);
+        sent.lastIndexes.clear();
+        replicator.replicate(all);
+        for (int expected : List.of(2, 4, 8, 8)) {
+            assertThat(sent.lastIndexes).hasSize(expected);
+            long last = sent.lastIndexes.get(expected - 1);
+            sent.lastIndexes.clear();
+            replicator.acknowledged(FOLLOWER, last, 0);
+        }
     }
 }

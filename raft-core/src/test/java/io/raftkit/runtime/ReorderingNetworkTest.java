@@ -105,6 +105,13 @@ class ReorderingNetworkTest {
         assertThat(catchUp(0)).isLessThan(VirtualCluster.HEARTBEAT.plusMillis(50));
     }
 
+    /** The delays exceed the time after which the leader inquires, so inquiries overtake entries. */
+    @Test
+    void entriesArriveAlthoughInquiriesOvertakeThem() {
+        fallBehind(smallBatches(), 100);
+        assertThat(catchUp(700)).isLessThan(ofSeconds(20));
+    }
+
     @Test
     void downloadNeverWaitsForATimeout() {
         fallBehind(

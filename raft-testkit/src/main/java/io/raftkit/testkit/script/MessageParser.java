@@ -1,5 +1,6 @@
 package io.raftkit.testkit.script;
 
+import io.raftkit.consensus.Inquiry;
 import io.raftkit.consensus.Message;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.LogEntry;
@@ -101,6 +102,9 @@ final class MessageParser {
     }
 
     private long round() {
+        if (parts.containsKey("inquiry")) {
+            return Inquiry.ROUND;
+        }
         return parts.containsKey("round") ? number("round") : 0;
     }
 
