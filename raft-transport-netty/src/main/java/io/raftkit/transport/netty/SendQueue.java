@@ -169,6 +169,11 @@ final class SendQueue {
         return lanes.isEmpty() ? bulk.poll() : lanes.poll();
     }
 
+    /** Whether several groups have used this queue, so that urgent messages overtake others. */
+    synchronized boolean isShared() {
+        return isShared;
+    }
+
     synchronized boolean isEmpty() {
         return bytes == 0;
     }

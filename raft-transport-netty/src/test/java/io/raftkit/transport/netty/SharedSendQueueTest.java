@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkit.codec.EncodedMessage;
 import io.raftkit.codec.MessageCodec;
 import io.raftkit.consensus.HostMessage;
+import io.raftkit.consensus.Inquiry;
 import io.raftkit.consensus.Message;
 import io.raftkit.consensus.QuietMessage;
 import io.raftkit.model.GroupId;
@@ -61,6 +62,15 @@ class SharedSendQueueTest {
         EncodedMessage vote = of("b", Messages.numbered(1).message());
         offer(one, two, heartbeat, gone, vote);
         assertThat(queue.poll(LIMIT)).containsExactly(heartbeat, vote, one, two, gone);
+    }
+
+    @Test
+    void anInquiryStaysBehindItsEntriesAndSupersedesNoHeartbeat() {
+        EncodedMessage entries = entries("a", 900);
+        EncodedMessage inquiry = heartbeat("a", Inquiry.ROUND);
+        offer(entries, inquiry);
+        assertThat(queue.poll(LIMIT)).containsExactly(entries, inquiry);
+        assertThat(inquiry.isHeartbeat()).isFalse();
     }
 
     @Test

@@ -7,12 +7,16 @@ import static io.raftkit.transport.netty.Messages.large;
 import static io.raftkit.transport.netty.TestServer.await;
 import static io.raftkit.transport.netty.TestServer.steady;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.netty.channel.epoll.Epoll;
 import io.raftkit.codec.HandshakeCodec;
 import io.raftkit.codec.HelloResponse.Welcome;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
+import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
+import io.raftkit.spi.Envelope;
 import io.raftkit.testkit.contract.LoopbackPorts;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -110,5 +114,39 @@ class SlowPeerIT extends TwoServers {
             await("queued messages to be dropped", () -> one.transport.queuedBytes(STRANGER) == 0);
         }
         assertTheyExchangeMessages();
+    }
+
+    @Test
+    void aVoteOfOneGroupWaitsBehindFewEntriesOfAnother() throws Exception {
+        assumeTrue(Epoll.isAvailable(), "only epoll can limit the unsent bytes in the kernel");
+        restart(steady().io(NettyIo.EPOLL).build());
+        try (ServerSocket listening = LoopbackPorts.listen()) {
+            listening.setReceiveBufferSize(32 << 10);
+            Endpoint slow = new Endpoint(STRANGER, "127.0.0.1:" + listening.getLocalPort());
+            one.transport.reconfigure(CLUSTER, List.of(one.endpoint(), two.endpoint(), slow), List.of());
+            try (RawConnection connection = RawConnection.welcomeNext(listening, STRANGER)) {
+                await(
+                        "the connection",
+                        () -> one.transport.link(STRANGER).orElseThrow().isConnected());
+                Envelope vote = Messages.numbered(1);
+                one.transport.send(STRANGER, vote);
+                assertThat(connection.readMessage()).isEqualTo(vote);
+                for (int i = 0; i < 100; i++) {
+                    one.transport.send(
+                            STRANGER,
+                            new Envelope(
+                                    GroupId.of("busy"),
+                                    CLUSTER,
+                                    large(1, 64 << 10).message()));
+                    exchange(); // the event loop has meanwhile written as much as the buffers take
+                }
+                one.transport.send(STRANGER, vote);
+                int before = 0;
+                while (!connection.readMessage().equals(vote)) {
+                    before++;
+                }
+                assertThat(before).as("messages of 64 KiB before the vote").isBetween(1, 6);
+            }
+        }
     }
 }

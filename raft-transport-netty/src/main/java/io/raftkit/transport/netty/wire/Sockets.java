@@ -1,5 +1,7 @@
 package io.raftkit.transport.netty.wire;
 
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.DefaultSelectStrategyFactory;
 import io.netty.channel.EventLoopGroup;
@@ -7,6 +9,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SelectStrategyFactory;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
@@ -90,6 +93,18 @@ public record Sockets(
     }
 
     /**
+     * Limits the bytes that the kernel accepts before it can send them, but not those in flight. Has an effect only
+     * with epoll: the JDK's sockets lack {@code TCP_NOTSENT_LOWAT}.
+     */
+    public static void limitUnsentBytes(Channel channel, long bytes) {
+        try {
+            OfEpoll.limitUnsentBytes(channel, bytes);
+        } catch (LinkageError | ChannelException e) { // the library is missing, or a sandbox lacks the option
+            LOG.debug("cannot limit the unsent bytes of {}", channel, e);
+        }
+    }
+
+    /**
      * Whether an attempt to connect has failed as it does while the server is not running. A container that is not
      * running may also lack a route and a DNS name.
      */
@@ -118,6 +133,12 @@ public record Sockets(
                     new EpollEventLoopGroup(loops, threads, waiting),
                     EpollServerSocketChannel::new,
                     EpollSocketChannel::new);
+        }
+
+        static void limitUnsentBytes(Channel channel, long bytes) {
+            if (channel instanceof EpollSocketChannel) {
+                channel.config().setOption(EpollChannelOption.TCP_NOTSENT_LOWAT, bytes);
+            }
         }
     }
 
