@@ -32,6 +32,7 @@ final class PlantedBugs {
     static final Path JOBS = Path.of("src/test/resources/planted/jobs");
     static final Path FEATURES = Path.of("src/test/resources/planted/features");
     static final Path DISKS = Path.of("src/test/resources/planted/disks");
+    static final Path LINKS = Path.of("src/test/resources/planted/links");
 
     /** A search for a rare bug could take an hour in every build, until someone pins a new seed. */
     private static final int SEEDS_AFTER_STALE_PIN = 300;
@@ -74,7 +75,7 @@ final class PlantedBugs {
     }
 
     private static boolean exists(String name) {
-        return Stream.of(CORE, COORDINATION, HOSTS, JOBS, FEATURES, DISKS)
+        return Stream.of(CORE, COORDINATION, HOSTS, JOBS, FEATURES, DISKS, LINKS)
                 .anyMatch(folder -> Files.exists(folder.resolve(name + ".bug")));
     }
 

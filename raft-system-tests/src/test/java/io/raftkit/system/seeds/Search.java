@@ -3,6 +3,7 @@ package io.raftkit.system.seeds;
 import io.raftkit.coordination.CoordinationSimulation;
 import io.raftkit.examples.jobs.JobQueueSimulation;
 import io.raftkit.fixtures.FreshSeeds;
+import io.raftkit.system.links.SlowLinkSeedRunner;
 import io.raftkit.system.planted.SmallDiskSeedRunner;
 import io.raftkit.system.swarm.Coverage;
 import io.raftkit.system.swarm.Swarm;
@@ -14,7 +15,7 @@ import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** {@linkplain FreshSeeds Fresh seeds} of nodes, hosts, small disks, locks and the job queue. */
+/** {@linkplain FreshSeeds Fresh seeds} of nodes, hosts, small disks, slow links, locks and the job queue. */
 @Timeout(value = 365, unit = TimeUnit.DAYS) // the search has its own limit
 class Search {
     /** A failed seed is minimised only by its replay, so that the search keeps its time. */
@@ -23,7 +24,7 @@ class Search {
         Queue<SimulationReport> reports = new ConcurrentLinkedQueue<>();
         searchWithFeatures(
                 "nodes",
-                30,
+                28,
                 (seed, coverage) -> reports.add(Swarm.ofNodes(seed, coverage)
                         .replayedBy(kept -> SimulationTest.replay(seed, kept))
                         .run()));
@@ -48,6 +49,11 @@ class Search {
     @Test
     void smallDisks() throws InterruptedException {
         FreshSeeds.search("smallDisks", 5, seed -> new SmallDiskSeedRunner().accept(seed));
+    }
+
+    @Test
+    void slowLinks() throws InterruptedException {
+        FreshSeeds.search("slowLinks", 2, new SlowLinkSeedRunner());
     }
 
     @Test

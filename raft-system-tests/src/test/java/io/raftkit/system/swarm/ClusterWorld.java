@@ -26,12 +26,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A cluster of standalone nodes, which is its own only group. */
-final class ClusterWorld implements World, Group, Observer {
+public final class ClusterWorld implements World, Group, Observer {
     final SimulatedCluster cluster;
     private long commitIndex;
     private @Nullable NodeStatus ofLastConfiguration;
 
-    ClusterWorld(SimulatedCluster cluster) {
+    public ClusterWorld(SimulatedCluster cluster) {
         this.cluster = cluster;
         cluster.observers().add(this);
     }

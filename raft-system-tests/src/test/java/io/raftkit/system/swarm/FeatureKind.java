@@ -32,6 +32,7 @@ public enum FeatureKind {
     REJOINING(Rejoins::new, 4),
     SPARES(SpareSwaps::new, 4),
     HUNG_DISKS(HungDisks::new, 5),
+    SLOW_LINKS(SlowLinks::new, 6),
     STORE_OUTAGES(StoreOutages::new, 4),
     STORE_MOVES(StoreMoves::new, 4),
     NEVER_BOOTSTRAP(NeverBootstrap::new, 3),

@@ -6,6 +6,7 @@ import io.raftkit.client.jobs.Survey;
 import io.raftkit.deployment.LocalHost;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
+import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -33,6 +35,24 @@ public final class HostWorld implements World {
     public HostWorld(Machines machines) {
         this.machines = (HostMachines) machines;
         this.deployment = this.machines.deployment();
+    }
+
+    /** Starts hosts without faults or clients. Each has a replica of every group. */
+    public static HostWorld start(Deployment deployment, SplittableRandom random) {
+        List<Endpoint> members =
+                deployment.hosts().stream().map(SimulatedHost::endpoint).toList();
+        deployment.perform(() -> {
+            deployment.hosts().forEach(SimulatedHost::start);
+            for (int i = 1; i <= deployment.plan().groups(); i++) {
+                var origin = new SimulatedReplica.Origin(
+                        deployment.newGroup(GroupId.of("g" + i)), group -> group.members(members));
+                for (SimulatedHost host : deployment.hosts()) {
+                    host.replicas().want(origin);
+                    host.start(origin);
+                }
+            }
+        });
+        return new HostWorld(new HostMachines(deployment, new Operator(deployment, random)));
     }
 
     @Override
