@@ -192,6 +192,20 @@ class RisksTest {
     }
 
     @Test
+    void aVersionThatAllHoldIsNoAlarmBelowFeatureLevelThree() {
+        startAll(
+                node -> node.newestFeatures(2).applicationVersion(1),
+                node -> node.newestFeatures(2).applicationVersion(1));
+        for (String id : List.of("n1", "n2", "n3")) {
+            cluster.stop(id);
+            start(id, node -> node.newestFeatures(2).applicationVersion(2).holdVersion(true));
+            passMinutes(1);
+        }
+        passMinutes(61);
+        assertThat(cluster.leader().risks()).extracting(Risk::kind).containsOnly(Kind.VERSION_HELD);
+    }
+
+    @Test
     void aWrappedStateMachineIsAskedAndAFailingSourceHidesNoRisk() {
         class Damaged extends Text implements RiskSource {
             @Override

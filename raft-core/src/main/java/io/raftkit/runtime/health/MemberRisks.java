@@ -131,7 +131,7 @@ public final class MemberRisks {
         if (present != null) {
             Duration age = Duration.ofNanos(clock.nanoTime() - present.since());
             if (age.compareTo(timeouts(TIMEOUTS_UNTIL_HELD)) >= 0) {
-                risks.addAll(held(present.holders(), age, followers));
+                risks.addAll(held(present.holders(), age, followers, configuration));
             }
         }
         return risks;
@@ -190,13 +190,14 @@ public final class MemberRisks {
      * The risks for versions that cannot be activated yet. A feature level counts as stuck only if the blocking members
      * are silent, because a deliberate {@code newestFeatures} limit looks the same as an older release.
      */
-    private List<Risk> held(Holders holders, Duration age, List<NodeGauges.Follower> followers) {
+    private List<Risk> held(
+            Holders holders, Duration age, List<NodeGauges.Follower> followers, Configuration configuration) {
         List<Risk> risks = new ArrayList<>();
+        List<NodeId> silent = followers.stream()
+                .filter(each -> each.silence().compareTo(untilStuck) >= 0)
+                .map(NodeGauges.Follower::id)
+                .toList();
         if (!holders.ofFeatures().isEmpty()) {
-            List<NodeId> silent = followers.stream()
-                    .filter(each -> each.silence().compareTo(untilStuck) >= 0)
-                    .map(NodeGauges.Follower::id)
-                    .toList();
             risks.add(heldBy(
                     holders.ofFeatures(),
                     "feature level " + holders.highest().features(),
@@ -208,7 +209,11 @@ public final class MemberRisks {
                 .filter(id -> !deliberate.contains(id))
                 .toList();
         if (!behind.isEmpty()) {
-            risks.add(heldBy(behind, version, age.compareTo(untilStuck) >= 0));
+            // Without declarations, members that hold the version as this leader does look like older ones.
+            boolean mayHold = configuration.levels().features() < Levels.SHAPES
+                    && rollout.awaitsConfirmation(configuration)
+                    && behind.stream().noneMatch(silent::contains);
+            risks.add(heldBy(behind, version, age.compareTo(untilStuck) >= 0 && !mayHold));
         }
         if (behind.size() < holders.ofApplication().size()) {
             risks.add(new Risk(
