@@ -1,6 +1,7 @@
 package io.raftkit.testkit.simulation.oracle;
 
 import io.raftkit.consensus.Message;
+import io.raftkit.consensus.QuietMessage;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
@@ -30,6 +31,9 @@ final class HonestHealth implements Observer {
      */
     private static final int MAX_TIMEOUTS = 6;
 
+    /** The same for a quiet follower whose wake-up is lost. It first waits twelve timeouts for the next mark. */
+    private static final int MAX_TIMEOUTS_WITHOUT_WAKE_UP = 12 + MAX_TIMEOUTS;
+
     private static final long NEVER = Long.MAX_VALUE;
 
     /** A running node, and since when it has waited for a write, for a commit, or to apply a committed entry. */
@@ -41,6 +45,10 @@ final class HonestHealth implements Observer {
         long uncommittedSince = NEVER;
         long committed;
         long lacksSince;
+        boolean isQuiet;
+
+        /** When a wake-up was sent to this quiet follower, if it has neither received nor sent anything since. */
+        long missedWakeUpAt = Long.MIN_VALUE;
 
         Watched(NodeStatus status, long now) {
             this.status = status;
@@ -103,7 +111,27 @@ final class HonestHealth implements Observer {
     }
 
     @Override
+    public void sent(NodeView node, NodeId to, Message message) {
+        update(node.id(), each -> each.isQuiet = message instanceof QuietMessage.Acknowledgement);
+        notice(node.id());
+        Watched receiver = running.get(to);
+        if (message instanceof QuietMessage.Wake && receiver != null && receiver.isQuiet) {
+            receiver.missedWakeUpAt = now.getAsLong();
+        }
+    }
+
+    /** A follower that has missed its wake-up can notice a problem only from its next message on. */
+    private void notice(NodeId id) {
+        Watched node = running.get(id);
+        if (node != null && node.missedWakeUpAt != Long.MIN_VALUE) {
+            node.missedWakeUpAt = Long.MIN_VALUE;
+            node.lacksSince = now.getAsLong();
+        }
+    }
+
+    @Override
     public void received(NodeView node, NodeId from, Message message) {
+        notice(node.id());
         heard(from);
     }
 
@@ -144,7 +172,8 @@ final class HonestHealth implements Observer {
         if (!isLongAgo(Math.max(node.runsSince, pausedUntil.getOrDefault(id, 0L)))) {
             return;
         }
-        if (isLongAgo(node.lacksSince)) {
+        boolean maySleep = node.missedWakeUpAt > now.getAsLong() - MAX_TIMEOUTS_WITHOUT_WAKE_UP * timeout;
+        if (isLongAgo(node.lacksSince) && !maySleep) {
             requireCause(id, "has not applied the committed entry " + node.committed);
         } else if (isLongAgo(node.writesSince)) {
             requireCause(id, "has finished no write to its log");
