@@ -129,7 +129,7 @@ class ComparedStatesTest {
         cluster.pass(Duration.ofSeconds(2));
     }
 
-    /** Sends a command, then so many in each step, and returns the members that have reported a difference meanwhile. */
+    /** Sends a command, then so many in each step, and returns the members that report a difference meanwhile. */
     private Set<String> run(int seconds, int commandsPerStep) {
         Set<String> reporting = new TreeSet<>();
         for (int step = 0; step < seconds * 20; step++) {
