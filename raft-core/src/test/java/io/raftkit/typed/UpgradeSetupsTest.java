@@ -128,9 +128,10 @@ class UpgradeSetupsTest extends DepositVersions {
         assertAllHave(107);
     }
 
+    /** The node that declares first decides. If both start at once, the order of their messages does. */
     @ParameterizedTest
-    @CsvSource({"1, 0", "1, 3", "2, 0", "2, 3"})
-    void rollbackThatRacesWithTheLastUpgradeLeavesAWayForward(int declared, int timeoutsDown) {
+    @CsvSource({"1, 0, false", "1, 0, true", "1, 3, false", "2, 0, false", "2, 0, true", "2, 3, false"})
+    void rollbackThatRacesWithTheLastUpgradeLeavesAWayForward(int declared, int timeoutsDown, boolean isUpgradeLate) {
         begin(PLAIN, new Plain.Deposit(100));
         restart("n1", GIFT, declared);
         restart("n2", GIFT, declared);
@@ -138,11 +139,14 @@ class UpgradeSetupsTest extends DepositVersions {
         List.of("n1", "n3").forEach(cluster::stop);
 
         start("n3", GIFT, declared);
+        if (isUpgradeLate) {
+            cluster.cut("n3", ELECTION_TIMEOUT.multipliedBy(2));
+        }
         cluster.pass(ELECTION_TIMEOUT.multipliedBy(timeoutsDown));
         RaftNode back = start("n1", PLAIN, 1);
         cluster.pass(ELECTION_TIMEOUT.multipliedBy(3));
 
-        boolean lacksActiveType = declared == 1 && timeoutsDown > 0;
+        boolean lacksActiveType = declared == 1 && !isUpgradeLate;
         if (lacksActiveType) {
             propose("n2", GIFT, new WithGift.GiftDeposit());
             assertStopped(back, "Gift");
