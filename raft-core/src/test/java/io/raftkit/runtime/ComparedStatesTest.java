@@ -197,7 +197,8 @@ class ComparedStatesTest {
         return (Transport) Proxy.newProxyInstance(
                 Transport.class.getClassLoader(), new Class<?>[] {Transport.class}, (proxy, method, arguments) -> {
                     if (method.getName().equals("start")) {
-                        arguments[1] = (Transport.Receiver) ((Transport.Receiver) arguments[1])::receive;
+                        Transport.Receiver node = (Transport.Receiver) arguments[1];
+                        arguments[1] = (Transport.Receiver) (from, envelope) -> node.receive(from, envelope);
                     }
                     return method.invoke(transport, arguments);
                 });

@@ -141,7 +141,6 @@ public final class Boundaries {
                             "consensus.CommandStamp",
                             "consensus.Effect",
                             "consensus.Input",
-                            "consensus.Inquiry",
                             "consensus.RaftCore",
                             "consensus.RecoveredState",
                             "session.SessionRequest")),
