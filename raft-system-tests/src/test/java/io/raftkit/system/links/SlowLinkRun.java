@@ -72,6 +72,12 @@ final class SlowLinkRun {
             boolean isForwarded,
             boolean needsSnapshots) {
 
+        Plan {
+            if (isForwarded) { // such a command crosses two links, which together must take less than a timeout
+                commandBytes = Math.min(commandBytes, bytesPerSecond / 3);
+            }
+        }
+
         static Plan draw(SplittableRandom random, boolean hasHosts) {
             int bytesPerSecond = Draw.one(random, hasHosts ? 900_000 : 500_000, 1_250_000);
             // Hosts get the bandwidth that the manual asks for. Standalone nodes get less, so that a command takes
