@@ -18,6 +18,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,9 +35,16 @@ final class HostedNodes implements Replicas.Observer, SharedTransport.Listener, 
     private volatile boolean isDiskFull;
 
     private final Runnable afterSync;
+    private final LongConsumer onUsable;
 
-    HostedNodes(Runnable afterSync) {
+    HostedNodes(Runnable afterSync, LongConsumer onUsable) {
         this.afterSync = afterSync;
+        this.onUsable = onUsable;
+    }
+
+    @Override
+    public void usable(long bytes) {
+        onUsable.accept(bytes);
     }
 
     @Override

@@ -78,7 +78,7 @@ public final class RaftHost implements AutoCloseable {
         this.setup = setup;
         this.replicas = new Replicas(settings, ports);
         LogBound logBound = new LogBound(settings, ports.log(), replicas);
-        this.nodes = new HostedNodes(logBound::check);
+        this.nodes = new HostedNodes(logBound::check, logBound::measured);
         this.placement = new Placement(settings, replicas, this::arriving, ports.directory(), nodes::isDiskFull);
         replicas.observe(nodes);
         replicas.shared().transport().listen(nodes);

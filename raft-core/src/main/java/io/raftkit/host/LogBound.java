@@ -59,6 +59,11 @@ public final class LogBound implements Replicas.Observer, RiskSource {
         asked.remove(replica.group());
     }
 
+    /** Tells the groups the free space of the log's disk, and the log's size. */
+    public void measured(long usableBytes) {
+        replicas.shared().logMeasured(usableBytes, log.entryBytes());
+    }
+
     private boolean isExceeded() {
         return log.entryBytes() > settings.maxLogBytes();
     }

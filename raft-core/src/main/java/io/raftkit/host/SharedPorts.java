@@ -100,4 +100,9 @@ public final class SharedPorts implements AutoCloseable, RiskSource {
         closing.run(log::close);
         closing.finish();
     }
+
+    /** See {@link SharedLimits#logMeasured}. */
+    void logMeasured(long usableBytes, long entryBytes) {
+        limits.logMeasured(usableBytes, entryBytes);
+    }
 }

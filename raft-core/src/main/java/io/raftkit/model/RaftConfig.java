@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param logTailBytes maximum heap for recent entries, from which lagging followers are served
  * @param snapshotEntries number of applied entries after which a snapshot is taken; see also {@code snapshotGrowth}
  * @param snapshotLogBytes size of the applied entries after which a snapshot is taken
- * @param trailingEntries number of entries that are kept after a snapshot for slow followers
+ * @param trailingEntries number of entries that are kept after a snapshot for slow followers. With the default,
+ *     a standalone node with free disk space keeps more, up to the size of the snapshot
  * @param trailingBytes maximum size of those entries
  * @param snapshotChunkBytes size of the pieces in which snapshots are sent
  * @param snapshotWindowBytes maximum number of bytes of a snapshot that a follower has requested and not yet received
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param snapshotWriteBytesPerSecond maximum rate at which this server writes snapshots of its own state, and
  *     restores a state on disk
  * @param transferLogBytes while a snapshot is being transferred, no new one is taken until the log has grown by this
- *     size since the last one
+ *     size since the transfer began; since the last snapshot if free disk space is short or unknown
  * @param forwardProposals whether a follower forwards proposals to the leader or refuses them
  * @param maxClockDrift the fraction by which a clock may run too fast or too slow, from 0 to less than 1; lease reads
  *     rely on it

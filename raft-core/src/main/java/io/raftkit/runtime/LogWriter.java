@@ -6,6 +6,7 @@ import io.raftkit.consensus.RaftCore;
 import io.raftkit.model.LogEntry;
 import io.raftkit.runtime.health.Gauges;
 import io.raftkit.runtime.health.ServiceProbe;
+import io.raftkit.runtime.node.DiskPolicy;
 import io.raftkit.runtime.node.GroupWatch;
 import io.raftkit.runtime.node.HeapBytes;
 import io.raftkit.runtime.node.HostServices;
@@ -33,6 +34,7 @@ final class LogWriter {
     private final NodeLog log;
     private final Inbox inbox;
     private final Gauges gauges;
+    private final DiskPolicy disk;
     private final ServiceProbe probe;
     private final Measurements measurements;
     private final Transitions transitions;
@@ -46,6 +48,7 @@ final class LogWriter {
             NodeLog log,
             Inbox inbox,
             Gauges gauges,
+            DiskPolicy disk,
             ServiceProbe probe,
             Measurements measurements,
             Transitions transitions,
@@ -56,6 +59,7 @@ final class LogWriter {
         this.log = log;
         this.inbox = inbox;
         this.gauges = gauges;
+        this.disk = disk;
         this.probe = probe;
         this.measurements = measurements;
         this.transitions = transitions;
@@ -67,6 +71,7 @@ final class LogWriter {
 
     void persist(Effect.Persist effect, Consumer<List<Effect>> perform) {
         gauges.appended(effect.entries());
+        disk.appended(LogEntry.sizeBytes(effect.entries()));
         CompletionStage<Void> write = log.write(effect);
         reportWhenDurable(
                 measurements.isObserved() ? measured(write, effect.entries()) : write,

@@ -13,7 +13,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe. Its monitor guards what the listener was told, and whether a timer is set.
  */
-final class DiskSpace {
+public final class DiskSpace {
+    /** With less free space, a state on disk applies only durable entries: see {@code StateCommitter.applyLimit}. */
+    public static final long AMPLE_BYTES = 512L << 20;
+
     private static final Logger LOG = LoggerFactory.getLogger(DiskSpace.class);
     private static final long RETRY_NANOS = 1_000_000_000;
 

@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -20,8 +21,8 @@ final class SharedReports implements DiskListener {
     private static final int REMINDERS = 128;
     private static final long REMINDER_NANOS = 500_000_000;
 
-    /** With less free space, a node with a state on disk applies only durable entries: see StateCommitter. */
-    private static final long AMPLE_BYTES = 1L << 30;
+    /** Between two measurements, the reported free space falls in these steps, so that few writes cause a report. */
+    private static final long STEP_BYTES = 16 << 20;
 
     private final SharedLog.Context host;
     private final DeferredCallbacks callbacks;
@@ -33,6 +34,9 @@ final class SharedReports implements DiskListener {
     private long remindedAt;
     private volatile long usableBytes;
 
+    /** The bytes that all replicas have written since the last measurement. */
+    private final AtomicLong writtenBytes = new AtomicLong();
+
     /** Begins with this free space; -1 if it is unknown. */
     SharedReports(SharedLog.Context host, DeferredCallbacks callbacks, long usableBytes) {
         this.usableBytes = usableBytes;
@@ -43,7 +47,7 @@ final class SharedReports implements DiskListener {
     /** Reports low free space to a replica before its first write, which may already find none. */
     void opened(SharedView view) {
         long bytes = usableBytes;
-        if (bytes >= 0 && bytes < AMPLE_BYTES) {
+        if (bytes >= 0 && bytes < DiskSpace.AMPLE_BYTES) {
             view.listener().usable(bytes);
         }
     }
@@ -66,7 +70,8 @@ final class SharedReports implements DiskListener {
      * caller holds the store's disk lock.
      */
     void wrote(SharedView view) {
-        long bytes = usableBytes;
+        long written = writtenBytes.addAndGet(view.batch.bytes()) / STEP_BYTES * STEP_BYTES;
+        long bytes = usableBytes < 0 ? usableBytes : Math.max(0, usableBytes - written);
         if (view.reportedUsable != bytes) {
             view.reportedUsable = bytes;
             callbacks.add(() -> view.listener().usable(bytes));
@@ -81,6 +86,7 @@ final class SharedReports implements DiskListener {
     @Override
     public void usable(long bytes) {
         usableBytes = bytes;
+        writtenBytes.set(0);
         host.listener().usable(bytes);
     }
 

@@ -2,8 +2,8 @@ package io.raftkit.snapshot;
 
 import io.raftkit.damage.DamageRecord;
 import io.raftkit.damage.SnapshotHeaders;
+import io.raftkit.damage.SnapshotRoom;
 import io.raftkit.model.Snapshot;
-import io.raftkit.spi.SnapshotStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -26,14 +27,14 @@ import org.slf4j.LoggerFactory;
  * Tracks the corrupt snapshots of a store. The files stay in place until a new snapshot exists, for two reasons: a
  * failed startup must not change any file, and a node that waits for a peer's snapshot needs their headers.
  */
-final class DamagedSnapshots extends DamageRecord implements SnapshotHeaders {
+final class DamagedSnapshots extends DamageRecord implements SnapshotHeaders, SnapshotRoom.Source {
     private static final Logger LOG = LoggerFactory.getLogger(FileSnapshotStore.class);
 
-    private final SnapshotStore store;
+    private final FileSnapshotStore store;
     private final SnapshotFiles files;
     private final Set<Path> damaged = ConcurrentHashMap.newKeySet();
 
-    DamagedSnapshots(SnapshotStore store, SnapshotFiles files) {
+    DamagedSnapshots(FileSnapshotStore store, SnapshotFiles files) {
         super(files.directory());
         this.store = store;
         this.files = files;
@@ -114,6 +115,11 @@ final class DamagedSnapshots extends DamageRecord implements SnapshotHeaders {
             }
         }
         return headers;
+    }
+
+    @Override
+    public Optional<SnapshotRoom> room() {
+        return store.room();
     }
 
     @Override

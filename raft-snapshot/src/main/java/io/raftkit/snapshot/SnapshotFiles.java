@@ -4,6 +4,7 @@ import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.READ;
 
 import io.raftkit.damage.CheckpointFile;
+import io.raftkit.damage.SnapshotRoom;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.LogId;
@@ -11,6 +12,7 @@ import io.raftkit.spi.DirectoryLock;
 import io.raftkit.spi.DurableFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -25,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The file names in the directory of a {@link FileSnapshotStore}. */
 final class SnapshotFiles {
@@ -33,6 +36,7 @@ final class SnapshotFiles {
 
     private static final Pattern PARTIAL = Pattern.compile(COMPLETE.pattern() + "\\.part");
 
+    private static final Pattern UNFINISHED = Pattern.compile(TEMPORARY.pattern() + "|" + PARTIAL.pattern());
     private static final String AGAIN = ".again";
     private static final Pattern RENAMED = Pattern.compile(COMPLETE.pattern() + Pattern.quote(AGAIN));
 
@@ -48,6 +52,7 @@ final class SnapshotFiles {
             Pattern.compile("(" + COMPLETE.pattern() + ")(?:\\.\\p{XDigit}{16}|(\\.part|\\.\\d+\\.tmp))\\.files");
 
     private final Path directory;
+    private @Nullable FileStore volume;
 
     SnapshotFiles(Path directory) {
         this.directory = directory;
@@ -216,6 +221,35 @@ final class SnapshotFiles {
             if (!spare.contains(file)) {
                 Files.deleteIfExists(file);
             }
+        }
+    }
+
+    /** The free space beside a snapshot of this size. Throws if the file system does not report its space. */
+    SnapshotRoom roomFor(long snapshotBytes) throws IOException {
+        if (volume == null) {
+            volume = Files.getFileStore(directory); // slow: it reads the table of mounts
+        }
+        if (volume.getTotalSpace() <= 0) {
+            throw new IOException("the file system of " + directory + " reports no size");
+        }
+        return new SnapshotRoom(directory, snapshotBytes, Math.min(volume.getUsableSpace(), Long.MAX_VALUE / 2));
+    }
+
+    /** The size of the files that the next snapshot consists of or supersedes: unfinished ones, and the checkpoint. */
+    long transientBytes() throws IOException {
+        long bytes = sizeOf(checkpoint().path());
+        for (Path file : list(UNFINISHED, Comparator.naturalOrder())) {
+            bytes += sizeOf(file);
+        }
+        return bytes;
+    }
+
+    /** The size of a file; 0 if it does not exist. */
+    private static long sizeOf(Path file) throws IOException {
+        try {
+            return Files.size(file);
+        } catch (NoSuchFileException e) {
+            return 0;
         }
     }
 

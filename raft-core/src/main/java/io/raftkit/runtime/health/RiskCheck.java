@@ -11,6 +11,7 @@ import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.PreStartServices;
 import io.raftkit.runtime.repair.Scrubber;
 import io.raftkit.runtime.request.PendingReads;
+import io.raftkit.runtime.snapshot.SnapshotReceiver;
 import io.raftkit.runtime.startup.NodePorts;
 import io.raftkit.runtime.version.Rollout;
 import io.raftkit.spi.RiskSource;
@@ -36,6 +37,7 @@ public final class RiskCheck {
 
     private final ForeignClusterDetector foreignClusters;
     private final Rollout rollout;
+    private final SnapshotReceiver receiver;
 
     @Inject
     RiskCheck(
@@ -48,7 +50,9 @@ public final class RiskCheck {
             NodePorts ports,
             ReplicaComparison comparison,
             ForeignClusterDetector foreignClusters,
-            Rollout rollout) {
+            Rollout rollout,
+            SnapshotReceiver receiver) {
+        this.receiver = receiver;
         this.rollout = rollout;
         this.foreignClusters = foreignClusters;
         this.settings = settings;
@@ -68,6 +72,7 @@ public final class RiskCheck {
         List.of(early.reporter(), ports.log(), ports.snapshots(), ports.transport(), ports.application())
                 .forEach(port -> risks.addAll(RiskSource.of(port)));
         risks.addAll(damage.risks());
+        receiver.risk(status.commitIndex()).ifPresent(risks::add);
         risks.addAll(reads.queue().risks());
         rollout.risk(status.configuration()).ifPresent(risks::add);
         for (ReplicaDifference difference : comparison.differences()) {

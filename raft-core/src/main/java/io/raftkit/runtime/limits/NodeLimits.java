@@ -3,6 +3,7 @@ package io.raftkit.runtime.limits;
 import io.raftkit.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -84,6 +85,16 @@ public final class NodeLimits {
                 budgets.remove(budget);
             }
         }
+    }
+
+    /** The free space of the shared log's disk. An idle group gets no such reports itself. */
+    public OptionalLong sharedUsableBytes() {
+        return host == null ? OptionalLong.empty() : host.usableBytes;
+    }
+
+    /** The disk space that the groups can free in the shared log, whose files hold up to twice their entries. */
+    public long sharedLogBytes() {
+        return host == null ? 0 : 2 * host.entryBytes;
     }
 
     /** The permit to take a snapshot. */

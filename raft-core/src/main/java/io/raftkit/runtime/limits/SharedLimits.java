@@ -4,6 +4,7 @@ import io.raftkit.model.HostLimits;
 import io.raftkit.model.NodeId;
 import io.raftkit.spi.EventLoop;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -24,6 +25,10 @@ public final class SharedLimits {
     final SharedRate snapshotRate;
     final SharedRate verifyingRate;
 
+    // The shared log at its last measurement.
+    volatile OptionalLong usableBytes = OptionalLong.empty();
+    volatile long entryBytes;
+
     private final long maxInFlightBytes;
     private final Map<NodeId, SharedBudget> inFlight = new ConcurrentHashMap<>();
 
@@ -43,6 +48,12 @@ public final class SharedLimits {
     /** Creates the limits of one node. */
     public NodeLimits open() {
         return new NodeLimits(this);
+    }
+
+    /** Records the free space of the shared log's disk, and the size of all groups' entries. */
+    public void logMeasured(long usable, long entries) {
+        usableBytes = OptionalLong.of(usable);
+        entryBytes = entries;
     }
 
     SharedBudget inFlightTo(NodeId peer) {

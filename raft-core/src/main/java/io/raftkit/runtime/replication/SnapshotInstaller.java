@@ -61,7 +61,7 @@ public final class SnapshotInstaller {
     /** Fetches the snapshot that the leader offers, or refuses it. The leader repeats the offer with each heartbeat. */
     public void onOffer(Effect.FetchSnapshot offer, NodeStatus status) {
         if (!durability.keepsWholeLog()) {
-            receiver.onOffer(offer);
+            receiver.onOffer(offer, status.commitIndex());
             return;
         }
         if (refusal(status) == null) {

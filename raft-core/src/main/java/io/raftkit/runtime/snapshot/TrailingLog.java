@@ -86,6 +86,14 @@ final class TrailingLog {
         return marks.isEmpty() ? 0 : bytes - marks.getFirst().bytes();
     }
 
+    /** The average size of the counted entries that are kept; {@link Long#MAX_VALUE} if there are too few. */
+    long bytesPerEntry() {
+        Mark first = marks.peekFirst();
+        return first == null || first.index() >= lastIndex
+                ? Long.MAX_VALUE
+                : Math.max(1, (bytes - first.bytes()) / (lastIndex - first.index()));
+    }
+
     /**
      * Encodes the byte counts, to be stored with a commit of the state on disk: a log store cannot compute them without
      * reading all entries.

@@ -34,7 +34,8 @@ class ProportionalScheduleTest {
         unknown free space             |      250 |         250 |           0 |         |  1000000
         small disk                     |      250 |         250 |           0 |    2000 |  1642087
         floor on a nearly full disk    |      250 |         250 |           0 |     300 |   100000
-        20 s to read the log           |     1000 |         250 |           0 |  100000 |  8000000
+        a quarter on a tight disk      |      200 |     1000000 |           0 |     500 |       68
+            20 s to read the log           |     1000 |         250 |           0 |  100000 |  8000000
         20 s to apply it               |      250 |         250 |       17500 |  100000 |  1000000
         20 s before the floor          |        1 |         250 |     9997500 |  100000 |     2000
         as long as a huge state takes  |    10000 |       10000 |           0 |  100000 |  1000000
@@ -48,6 +49,19 @@ class ProportionalScheduleTest {
                     .as("after %d entries", count)
                     .isEqualTo(count == entries);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 20", "20, 60", "600, 120"})
+    void slowSnapshotsAllowALongerReplay(long writeSeconds, long replaySeconds) {
+        SnapshotSchedule schedule = schedule();
+        schedule.written(writeSeconds * 1_000_000_000);
+        Since since = new Since(1000, 0, 0, MB);
+        long limit = replaySeconds * 1_000_000_000;
+        assertThat(schedule.isDue(new Backlog(since, 1000, limit - 1, PLENTY, false), () -> ALONE))
+                .isFalse();
+        assertThat(schedule.isDue(new Backlog(since, 1000, limit, PLENTY, false), () -> ALONE))
+                .isTrue();
     }
 
     @Test

@@ -151,7 +151,7 @@ class SnapshotReceiverTest {
 
     /** The leader offers its snapshot; its log begins at {@code firstIndex}. */
     private void offers(Snapshot snapshot, long firstIndex) {
-        receiver.onOffer(new Effect.FetchSnapshot(LEADER, new Message.InstallSnapshot(1, snapshot, firstIndex)));
+        receiver.onOffer(new Effect.FetchSnapshot(LEADER, new Message.InstallSnapshot(1, snapshot, firstIndex)), 0);
     }
 
     private void sends(Snapshot snapshot, int from, int to) {

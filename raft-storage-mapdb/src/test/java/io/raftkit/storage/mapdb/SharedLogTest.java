@@ -93,6 +93,25 @@ class SharedLogTest {
     }
 
     @Test
+    void theFreeSpaceThatAGroupHearsFallsWithTheWritesOfOthers() {
+        SharedHarness large = new SharedHarness(2 << 20).start();
+        large.log().create(IDLE);
+        List<Long> heard = new ArrayList<>();
+        View idle = large.open(IDLE, new DiskListener() {
+            @Override
+            public void usable(long bytes) {
+                heard.add(bytes);
+            }
+        });
+        large.appendDurably(idle, 1, 2);
+        long before = heard.get(heard.size() - 1);
+        var unused = large.create(BUSY).append(entries(1, 17, 1 << 20));
+        large.loop.runAll();
+        large.appendDurably(idle, 3, 3);
+        assertThat(heard).endsWith(before - (16 << 20));
+    }
+
+    @Test
     void aReadSkipsTheBytesOfOtherGroups() {
         AtomicLong read = new AtomicLong();
         disk.wrapVolumes(volume -> new ForwardingVolume(volume) {

@@ -7,6 +7,7 @@ import io.raftkit.model.Configuration;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftConfig;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.LogStore;
 import io.raftkit.storage.mapdb.MapDbLogStore;
 import io.raftkit.storage.mapdb.MapDbOptions;
@@ -26,7 +27,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * Three simulated voters on a shipped log, which fills a disk of fixed size on one or all of them. In each round,
  * clients write more than that disk holds, while it stalls, its node crashes, or another voter goes down. Nobody frees
- * space, yet writes must resume before that voter returns. Snapshots and states have a disk of their own.
+ * space, yet writes must resume before that voter returns. States have a disk of their own.
+ *
+ * <p>In one of four seeds, snapshots share the disks of all logs. Sizes are those of the manual, with a segment for
+ * 64 MiB. Such a run begins with steady writes, which must cause neither a refusal nor an alarm.
  *
  * <p>At the end, another program fills one disk for good, and the leadership changes in several ways. Writes must
  * resume soon after each, because a majority has room.
@@ -38,6 +42,8 @@ final class SmallDiskRun {
     private static final int BURSTS = 40;
     private static final int MAX_TIMEOUTS = 300;
     private static final int LEADER_CHANGES = 5;
+    private static final int AVERAGE_WRITE_BYTES = 300;
+    private static final long STEADY_SEGMENT_NANOS = 6_400_000_000L;
 
     /** Enough for split votes, an election that the full node wins, and its handover. */
     private static final int MAX_TIMEOUTS_WITH_ROOM = 10;
@@ -48,12 +54,18 @@ final class SmallDiskRun {
     private final SimulatedCluster cluster;
     private final List<SimulatedNode> nodes;
     private final SimulatedNode small;
+
+    /** The size of a snapshot on the disk of the log; 0 if snapshots have a disk of their own. */
+    private final int stateBytes;
+
+    private Path lastOpened = Path.of("");
     private boolean wasFullWithoutVoter;
 
     SmallDiskRun(long seed) {
         random = new SplittableRandom(seed);
         isShared = random.nextBoolean();
-        isStateOnDisk = random.nextInt(3) == 0;
+        stateBytes = seed % 4 == 2 ? random.nextInt(2 * SEGMENT_BYTES, 5 * SEGMENT_BYTES) : 0;
+        isStateOnDisk = stateBytes == 0 && random.nextInt(3) == 0;
         ClusterSettings healthy = ClusterSettings.healthy(3);
         RaftConfig config = healthy.config().toBuilder()
                 .maxCommandBytes(SEGMENT_BYTES / 8)
@@ -64,6 +76,14 @@ final class SmallDiskRun {
                 .snapshotEntries(Draw.one(random, 50, 100_000))
                 .trailingEntries(Draw.one(random, 0, 10_000))
                 .build();
+        if (stateBytes > 0) {
+            config = config.toBuilder()
+                    .snapshotGrowth(Draw.one(random, 0, 4))
+                    .snapshotEntries(100_000)
+                    .snapshotLogBytes(Draw.one(random, 4L, 100L) * SEGMENT_BYTES)
+                    .trailingBytes(SEGMENT_BYTES)
+                    .build();
+        }
         String replay = "mvn -pl raft-system-tests -am test -Dtest=SmallDiskSimulationTest"
                 + " -Dsurefire.failIfNoSpecifiedTests=false -Draftkit.seeds=1 -Draftkit.from=" + seed;
         cluster = new SimulatedCluster(
@@ -73,10 +93,20 @@ final class SmallDiskRun {
         for (SimulatedNode node : random.nextInt(4) == 0 ? nodes : List.of(small)) {
             node.faults().limitLog(random.nextLong(4, 7) * SEGMENT_BYTES + SEGMENT_BYTES / 2);
         }
+        if (stateBytes > 0) {
+            nodes.forEach(node -> node.faults().limitLog(volumeBytes()));
+        }
+    }
+
+    private long volumeBytes() {
+        return 5L * stateBytes / 2 + (isShared ? 640 : 400) * SEGMENT_BYTES / 64;
     }
 
     private SystemUnderTest system() {
         SystemUnderTest onHeap = SystemUnderTest.standard().withStores(this::openLog);
+        if (stateBytes > 0) {
+            return onHeap.withExtension(new SnapshotsBesideLog(stateBytes, () -> lastOpened));
+        }
         return isStateOnDisk
                 ? onHeap.withMachines(directory -> new StateInFile(
                         onHeap.machines().apply(directory), directory, Draw.one(random, 20, 1000, 1000)))
@@ -84,6 +114,7 @@ final class SmallDiskRun {
     }
 
     private LogStore openLog(Path directory) {
+        lastOpened = directory;
         MapDbOptions options = HostSeedRunner.options(directory);
         return isShared
                 ? new SoleReplica(MapDbSharedLog.open(directory, options), random.split())
@@ -94,6 +125,9 @@ final class SmallDiskRun {
     boolean run() {
         cluster.start();
         requireWrites();
+        if (stateBytes > 0) {
+            writeSteadily();
+        }
         for (int round = 0; round < ROUNDS; round++) {
             fillDisk();
             requireWrites();
@@ -109,6 +143,35 @@ final class SmallDiskRun {
             requireWriteByMajority();
         }
         return wasFullInARound;
+    }
+
+    /** Writes each disk three times over, at the equivalent of 10 MiB/s. One voter is stopped for the second time. */
+    private void writeSteadily() {
+        for (SimulatedNode node : nodes) {
+            var unused = node.raft().orElseThrow().snapshot(); // this state is large without any log
+        }
+        pass(cluster.timeout());
+        long commands = volumeBytes() / AVERAGE_WRITE_BYTES;
+        for (long i = 0; i < 3 * commands; i++) {
+            if (i == commands) {
+                small.stop();
+            } else if (i == 2 * commands) {
+                small.start();
+            }
+            propose(() -> {});
+            pass(STEADY_SEGMENT_NANOS * AVERAGE_WRITE_BYTES / SEGMENT_BYTES);
+            nodes.forEach(this::requireSpace);
+        }
+    }
+
+    private void requireSpace(SimulatedNode node) {
+        List<Risk> alarms = node.raft().stream()
+                .flatMap(raft -> raft.risks().stream())
+                .filter(risk -> risk.kind().isAlarm() && risk.kind() != Risk.Kind.VOTER_GONE)
+                .toList();
+        if (isFull(node) || !alarms.isEmpty()) {
+            throw cluster.failure("Steady State Fits", describe(node) + " " + alarms, null);
+        }
     }
 
     /** Stops writing at the first report, so that the last segment still has room for the node to win elections. */

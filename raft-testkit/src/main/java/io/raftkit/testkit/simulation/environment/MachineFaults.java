@@ -201,7 +201,7 @@ public final class MachineFaults {
         } finally {
             boolean hasFailed = files.failedSyncs() > failedBefore && consumeSyncFailure();
             userStoreAffected |= isFull || hasFailed;
-            files.limit(Long.MAX_VALUE);
+            files.limit(logCapacity);
             files.failSyncAfter(NO_SYNC);
         }
     }
