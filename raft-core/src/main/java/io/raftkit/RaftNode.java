@@ -191,7 +191,8 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
      *
      * <p>The future fails with {@code NotLeaderException} if the query needs a leader and none is known, with {@code
      * ReadTimeoutException} if the state is not known to be fresh enough within {@code requestTimeout}, and with any
-     * exception that {@code StateMachine.query} throws.
+     * exception that {@code StateMachine.query} throws. If a leader is about to take over, the query first waits for
+     * it, for about an election timeout at most.
      */
     @Override
     public CompletableFuture<Bytes> query(Bytes query, Consistency consistency) {

@@ -5,6 +5,7 @@ import io.raftkit.consensus.ReadLease;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClockReading;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.RaftConfig;
 import io.raftkit.model.RequestId;
 import io.raftkit.runtime.node.Availability;
 import io.raftkit.runtime.node.Inbox;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class PendingReads {
 
     private static final int MAX_BATCH = 4096;
+    private static final long MIN_RETRY_NANOS = 5_000_000;
 
     /**
      * A batch accepts further reads for 1/16 of the request timeout, because all its reads time out together, as early
@@ -220,16 +222,34 @@ public final class PendingReads {
         });
     }
 
-    /** Fails reads that no leader can answer. */
+    /** Fails reads that no leader can answer, unless a leader is about to take over. */
     public void rejected(List<RequestId> ids, @Nullable NodeId leader) {
         splitByOrigin(ids).forEach((origin, own) -> {
             if (origin.equals(settings.self())) {
-                apply.execute(lifecycle.guard(
-                        () -> own.forEach(id -> pending.fail(id, () -> availability.notLeader(leader)))));
+                // The next task of the raft loop sees the change of role that has caused the rejection.
+                raft.execute(lifecycle.guard(() -> own.forEach(id -> retryOrFail(id, leader))));
             } else {
                 peers.send(origin, new Message.ReadIndexResponse(own, Message.ReadIndexResponse.REFUSED));
             }
         });
+    }
+
+    /** A late answer to an earlier attempt is still valid, because its index was confirmed after the reads began. */
+    private void retryOrFail(RequestId id, @Nullable NodeId leader) {
+        ReadBatch batch = pending.get(id);
+        if (batch == null) {
+            return;
+        }
+        RaftConfig config = settings.config();
+        long maxWait = Math.min(
+                config.electionTimeout().toNanos(), config.requestTimeout().toNanos() / 2);
+        long waited = raft.nanoTime() - batch.receivedAt();
+        if (waited < maxWait && availability.expectsLeader()) {
+            long backoff = Math.max(MIN_RETRY_NANOS, waited / 4);
+            raft.schedule(backoff, lifecycle.guard(() -> inbox.offer(() -> id, batch.source == Source.LEASE)));
+        } else {
+            apply.execute(lifecycle.guard(() -> pending.fail(id, () -> availability.notLeader(leader))));
+        }
     }
 
     private Map<NodeId, List<RequestId>> splitByOrigin(List<RequestId> ids) {
@@ -272,7 +292,7 @@ public final class PendingReads {
         }
     }
 
-    /** Fails the reads that were forwarded to the previous leader, which may never answer. Clients can retry them. */
+    /** Retries or fails the reads that were forwarded to the previous leader, which may never answer. */
     public void leaderChanged(@Nullable NodeId leader) {
         List<RequestId> unanswered = pending.removeForwarded();
         unanswered.sort(Comparator.comparingLong(RequestId::number));
