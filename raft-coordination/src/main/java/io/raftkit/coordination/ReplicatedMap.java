@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Expiry is based on the timestamps of log entries. The Raft leader removes an expired value, even if the process
  * that wrote it has stopped.
  *
+ * <p>Values are read without the fields that the codec does not know, so {@code get} followed by {@code put} drops the
+ * fields of another release. {@link #replace(String, Object, Object)} fails instead.
+ *
  * @param <V> the type of the values; keys are strings
  */
 public final class ReplicatedMap<V> {
@@ -106,6 +109,9 @@ public final class ReplicatedMap<V> {
      * <p>Two values are the same if this map's codec encodes them alike. If an earlier codec has stored other bytes for
      * the value, the change takes a second command. Other changes may then be applied between the two commands, and the
      * replacement fails if they have changed this key's value.
+     *
+     * @throws IllegalArgumentException if the present value is the expected one, but has further fields that
+     *     {@link Codec#decode} refuses. The map is unchanged
      */
     public boolean replace(String key, V expected, V value) {
         return coordination.await("replace()", () -> replaceAsync(key, expected, value));
@@ -155,7 +161,16 @@ public final class ReplicatedMap<V> {
     }
 
     private Optional<V> value(Bytes answer) {
-        return stored(answer).flatMap(bytes -> Optional.of(codec.decode(bytes)));
+        return stored(answer).flatMap(bytes -> Optional.of(decode(bytes)));
+    }
+
+    /** Ignores fields that only another release of the application knows. */
+    private V decode(Bytes stored) {
+        try {
+            return codec.decode(stored);
+        } catch (IllegalArgumentException unknownField) {
+            return codec.decodeEarlier(stored);
+        }
     }
 
     private static Optional<Bytes> stored(Bytes answer) {
@@ -166,7 +181,7 @@ public final class ReplicatedMap<V> {
     public CompletableFuture<Map<String, V>> allAsync() {
         return withoutExpired(Messages.queryMap(name), answer -> hasLifetimes(read(answer)), answer -> {
             Map<String, V> all = new TreeMap<>();
-            read(answer).forEach((key, value) -> all.put(key, codec.decode(value.bytes())));
+            read(answer).forEach((key, value) -> all.put(key, decode(value.bytes())));
             return all;
         });
     }
@@ -256,16 +271,31 @@ public final class ReplicatedMap<V> {
     /**
      * Returns the stored bytes if a {@code replace} has failed only because they are a different encoding of the
      * expected value. The command is then retried with these bytes. Otherwise empty.
+     *
+     * <p>Throws if the bytes have unknown fields. A retry would drop these, and after {@code false}, a loop of
+     * {@code get} and {@code replace} would never end.
      */
     private Optional<Bytes> otherEncoding(Change change, Bytes written) {
         if (change.condition != Messages.IF_EQUAL || isDone(written)) {
             return Optional.empty();
         }
+        Optional<Bytes> present = stored(written.slice(1)).filter(bytes -> readsAs(bytes, change.expected));
         try {
-            return stored(written.slice(1))
-                    .filter(bytes -> codec.encode(codec.decode(bytes)).equals(change.expected));
+            present.ifPresent(codec::decode);
+            return present;
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "the value in the map " + name + " was not replaced, because a field would be lost."
+                            + " Upgrade this process, or drop the field with put(): " + e.getMessage(),
+                    e);
+        }
+    }
+
+    private boolean readsAs(Bytes stored, Bytes expected) {
+        try {
+            return codec.encode(decode(stored)).equals(expected);
         } catch (RuntimeException unreadable) {
-            return Optional.empty(); // a value that the codec cannot decode is not the expected value
+            return false; // a value that the codec cannot decode is not the expected value
         }
     }
 
@@ -274,7 +304,12 @@ public final class ReplicatedMap<V> {
     }
 
     private Optional<V> former(Bytes written) {
-        return value(written.slice(1));
+        try {
+            return value(written.slice(1));
+        } catch (IllegalArgumentException e) {
+            String message = "the change was applied, but the former value cannot be decoded: " + e.getMessage();
+            throw isDone(written) ? new IllegalArgumentException(message, e) : e;
+        }
     }
 
     /** Passes all current values to a listener, perhaps in this thread before it returns, and then each change. */
@@ -311,7 +346,7 @@ public final class ReplicatedMap<V> {
 
         private void tell(String key, Maps.@Nullable Value value) {
             EventSubscription.tell(() ->
-                    listener.changed(key, Optional.ofNullable(value).map(present -> codec.decode(present.bytes()))));
+                    listener.changed(key, Optional.ofNullable(value).map(present -> decode(present.bytes()))));
         }
 
         void takeEvent(Bytes event) {

@@ -1,10 +1,12 @@
 package io.raftkit.coordination;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.typed.Codec;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -14,6 +16,24 @@ class ChangedCodecTest {
     private static final Codec<Integer> NUMBERS =
             Codec.of(number -> Bytes.utf8(number.toString()), bytes -> Integer.valueOf(bytes.toUtf8()));
 
+    /** Like the JSON codec, ignores an unknown field, here after a comma, only in {@code decodeEarlier}. */
+    private static final class FirstField implements Codec<Integer> {
+        @Override
+        public Bytes encode(Integer value) {
+            return NUMBERS.encode(value);
+        }
+
+        @Override
+        public Integer decode(Bytes encoded) {
+            return NUMBERS.decode(encoded);
+        }
+
+        @Override
+        public Integer decodeEarlier(Bytes encoded) {
+            return Integer.valueOf(encoded.toUtf8().replaceAll(",.*", ""));
+        }
+    }
+
     private final Machines machines = new Machines(1);
     private final ReplicatedMap<String> earlier;
     private final ReplicatedMap<Integer> map;
@@ -22,7 +42,7 @@ class ChangedCodecTest {
         machines.start(machine -> {});
         Coordination coordination = Coordination.on(machines.follower().node());
         earlier = coordination.map("m", Codec.TEXT);
-        map = coordination.map("m", NUMBERS);
+        map = coordination.map("m", new FirstField());
         machines.get(earlier.putAsync("k", "007"));
     }
 
@@ -64,5 +84,39 @@ class ChangedCodecTest {
             assertThat(machines.get(map.replaceAsync(key, 6, 8))).as(key).isFalse();
         }
         assertThat(machines.get(earlier.allAsync()).values()).containsExactly("007", "six");
+    }
+
+    @Test
+    void unknownFieldIsIgnoredByReadersAndDroppedByPut() {
+        List<Integer> heard = new ArrayList<>();
+        var unused = map.listen((key, value) -> value.ifPresent(heard::add));
+        machines.await("the first value", () -> heard.contains(7));
+        machines.get(earlier.putAsync("k", "8,red"));
+
+        machines.await("the change", () -> heard.contains(8));
+        assertThat(machines.get(map.getAsync("k"))).contains(8);
+        assertThat(machines.get(map.allAsync())).containsEntry("k", 8);
+        assertThat(machines.get(map.putAsync("k", 9))).contains(8);
+        assertThat(machines.get(earlier.getAsync("k"))).contains("9");
+    }
+
+    @Test
+    void replaceNeitherDropsAnUnknownFieldNorInvitesARetry() {
+        machines.get(earlier.putAsync("k", "7,red"));
+
+        assertThat(machines.get(map.replaceAsync("k", 6, 8))).isFalse();
+        assertThatThrownBy(() -> machines.get(map.replaceAsync("k", 7, 8)))
+                .hasCauseInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("was not replaced");
+        assertThat(machines.get(earlier.getAsync("k"))).contains("7,red");
+    }
+
+    @Test
+    void writeOverAnUnreadableValueSaysWhetherItWasApplied() {
+        machines.get(earlier.putAsync("k", "six"));
+
+        assertThatThrownBy(() -> machines.get(map.putIfAbsentAsync("k", 8))).hasMessageNotContaining("applied");
+        assertThatThrownBy(() -> machines.get(map.putAsync("k", 8))).hasMessageContaining("was applied");
+        assertThat(machines.get(map.getAsync("k"))).contains(8);
     }
 }
