@@ -8,6 +8,8 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.Published;
 import io.raftkit.spi.RequestFuture;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -103,7 +105,13 @@ public final class TypedClient<C, Q, R> implements AutoCloseable {
     }
 
     private CompletableFuture<R> result(CompletableFuture<Bytes> answer) {
-        return RequestFuture.map(answer, protocol::result);
+        return RequestFuture.map(answer, encoded -> {
+            try {
+                return protocol.result(encoded);
+            } catch (IllegalArgumentException e) {
+                throw undecodable("the command was applied, but its result", e);
+            }
+        });
     }
 
     /** Queries the state linearizably. See {@link RaftAccess#query}. */
@@ -142,6 +150,9 @@ public final class TypedClient<C, Q, R> implements AutoCloseable {
      * Waits for the next events after {@code index}. To keep following, call this method again with the returned index.
      * See {@link RaftAccess#events}.
      *
+     * <p>No event is skipped. If an entry has an event that the codec cannot decode, the entries before it are
+     * delivered, and the next call fails with {@code IllegalArgumentException}.
+     *
      * @param codec the codec that the state machine uses to encode events for {@code ApplyContext.publish}
      */
     public <E> CompletableFuture<Indexed<List<E>>> events(long index, Codec<E> codec) {
@@ -149,11 +160,27 @@ public final class TypedClient<C, Q, R> implements AutoCloseable {
     }
 
     private static <E> Indexed<List<E>> decode(List<Published> published, Codec<E> codec) {
-        List<E> events = published.stream()
-                .flatMap(each -> each.events().stream())
-                .map(codec::decodeEarlier) // ignores fields that a later version has added
-                .toList();
-        return new Indexed<>(published.get(published.size() - 1).index(), events);
+        List<E> events = new ArrayList<>();
+        long index = 0;
+        for (Published entry : published) {
+            try {
+                // decodeEarlier ignores fields that a later version has added.
+                events.addAll(entry.events().stream().map(codec::decodeEarlier).toList());
+                index = entry.index();
+            } catch (RuntimeException e) {
+                if (index > 0) {
+                    break;
+                }
+                throw e instanceof IllegalArgumentException ? undecodable("an event of entry " + entry.index(), e) : e;
+            }
+        }
+        return new Indexed<>(index, Collections.unmodifiableList(events));
+    }
+
+    private static IllegalArgumentException undecodable(String subject, RuntimeException cause) {
+        return new IllegalArgumentException(
+                subject + " cannot be decoded. Upgrade this client, or correct its codec: " + cause.getMessage(),
+                cause);
     }
 
     /** Ends the session. Later commands fail with {@code SessionExpiredException}. */

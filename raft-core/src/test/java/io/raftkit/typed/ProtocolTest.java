@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.RaftNode;
 import io.raftkit.error.InvalidRequestException;
+import io.raftkit.fixtures.Text;
 import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.StateMachine.ApplyContext;
@@ -12,6 +13,7 @@ import io.raftkit.spi.StateMachine.Capture;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -97,5 +99,42 @@ class ProtocolTest {
     void sealedInterfacesAreWrittenWithTheNameOfTheRecord() {
         assertThat(BANK.commands().encode(new Command.Deposit("alice", 5)).toUtf8())
                 .isEqualTo("{\"type\":\"Deposit\",\"account\":\"alice\",\"amount\":5}");
+    }
+
+    @Test
+    void resultThatCannotBeDecodedSaysThatTheCommandWasApplied() {
+        var client = get(new Protocol<>(BANK.commands(), Codec.TEXT, BANK.commands()).connect(node));
+
+        assertThatThrownBy(() -> get(client.propose(new Command.Deposit("alice", 5))))
+                .cause()
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContainingAll("the command was applied", "not a Command");
+        assertThatThrownBy(() -> get(client.query("alice"))).hasMessageNotContaining("applied");
+    }
+
+    @Test
+    void entriesBeforeAnUnknownEventAreDeliveredAndNoneIsSkipped() {
+        RaftNode publisher = cluster.start(
+                "n2",
+                builder -> builder.members("n2=n2").stateMachine(new Text() {
+                    @Override
+                    public Bytes apply(ApplyContext context, Bytes command) {
+                        command.toUtf8().lines().map(Bytes::utf8).forEach(context::publish);
+                        return command;
+                    }
+                }));
+        cluster.pass(Duration.ofSeconds(10));
+        long start = publisher.status().lastIndex();
+        List.of("1", "2\n3", "4\nunknown", "5").forEach(events -> cluster.get(publisher.propose(Bytes.utf8(events))));
+        var client = BANK.client(publisher);
+
+        var readable = get(client.events(start, BANK.results()));
+
+        assertThat(readable.value()).containsExactly(1L, 2L, 3L);
+        assertThat(readable.index()).isEqualTo(start + 2);
+        assertThatThrownBy(() -> get(client.events(readable.index(), BANK.results())))
+                .cause()
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContainingAll("entry " + (start + 3), "Upgrade this client");
     }
 }
