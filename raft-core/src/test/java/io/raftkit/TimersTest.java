@@ -16,6 +16,7 @@ import io.raftkit.model.TimedCommand;
 import io.raftkit.spi.NodeListener;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -186,6 +187,29 @@ class TimersTest {
     }
 
     @Test
+    void backlogWithOneDeadlineKeepsTheFullRateAndShowsItsLateness() {
+        start(() -> new Alarms() {
+            @Override
+            public Bytes apply(ApplyContext context, Bytes command) {
+                if (!command.equals(RING)) {
+                    pending.addAll(Collections.nCopies(299, context.timestamp() + 1000));
+                }
+                return super.apply(context, command);
+            }
+        });
+        set(ofSeconds(1));
+        cluster.pass(ofMillis(500));
+        assertThat(cluster.leader().gauges().timerLateness()).isZero();
+
+        cluster.pass(ofMillis(2500));
+        assertThat(cluster.leader().gauges().timerLateness()).isBetween(ofMillis(1990), ofMillis(2010));
+
+        cluster.pass(ofMillis(1500));
+        assertThat(delays()).hasSize(300);
+        assertThat(cluster.leader().gauges().timerLateness()).isZero();
+    }
+
+    @Test
     void commandThatNeedsANewVersionWaitsForIt() {
         AtomicInteger attempts = new AtomicInteger();
         Supplier<Alarms> machines = () -> new Alarms() {
@@ -254,10 +278,15 @@ class TimersTest {
         cluster.pass(ofSeconds(65));
 
         assertOneRingWithin(20);
-        assertThat(leader.status().lastIndex()).isLessThan(200);
+        long entries = leader.status().lastIndex();
+        assertThat(entries).isLessThan(reason.equals("stays due") ? 6200 : 200);
         assertThat(risks(leader)).singleElement().asString().contains("outer > stuck", reason);
+        cluster.pass(ofSeconds(10));
+        assertThat(leader.status().lastIndex()).isLessThanOrEqualTo(entries + 10);
+        assertThat(leader.gauges().timerLateness()).isBetween(Duration.ZERO, ofSeconds(80));
         cluster.awaitLeaderOtherThan(cluster.leaderId());
         assertThat(risks(leader)).isEmpty();
+        assertThat(leader.gauges().timerLateness()).isZero();
     }
 
     @Test

@@ -125,7 +125,7 @@ public final class NodeMonitor {
 
     /** See {@code RaftNode.gauges}. */
     public NodeGauges gauges() {
-        return started().gauges().read();
+        return started().gauges().read(started().timers().lateness());
     }
 
     /** See {@code RaftNode.advertiseClientPort}. */

@@ -46,6 +46,7 @@ final class CommonGauges {
         added.add(gauge("tolerated.failures", null, Tags.empty(), all -> all.toleratedFailures));
         added.add(gauge("term", null, Tags.empty(), all -> all.highestTerm));
         added.add(gauge("sessions", null, Tags.empty(), all -> all.sessions));
+        added.add(gauge("timer.lateness", "seconds", Tags.empty(), all -> all.timerLatenessNanos / NANOS_PER_SECOND));
         added.add(gauge("log.index", null, Tags.of("position", "last"), all -> all.last));
         added.add(gauge("log.index", null, Tags.of("position", "committed"), all -> all.committed));
         added.add(gauge("log.index", null, Tags.of("position", "applied"), all -> all.applied));

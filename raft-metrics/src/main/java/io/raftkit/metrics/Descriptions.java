@@ -47,6 +47,7 @@ final class Descriptions {
             case "raftkit.queue.limit" -> "The limit of a queue";
             case "raftkit.snapshots" -> "The size of snapshots that were taken or installed";
             case "raftkit.sessions" -> "Open sessions of clients";
+            case "raftkit.timer.lateness" -> "On the leader, for how long the earliest timer has been due";
             case "raftkit.held.up" -> "How often application code blocked for an election timeout";
             case "raftkit.groups" -> "The groups of the host in each role";
             case "raftkit.groups.quiet" -> "The groups of the host that are quiet, because they have no work";

@@ -35,6 +35,7 @@ final class Totals {
     int ready;
     int quiet;
     long highestTerm;
+    long timerLatenessNanos;
     long last;
     long committed;
     long applied;
@@ -94,6 +95,7 @@ final class Totals {
     }
 
     private void add(NodeGauges gauges) {
+        timerLatenessNanos = Math.max(timerLatenessNanos, gauges.timerLateness().toNanos());
         quiet += gauges.isQuiet() ? 1 : 0;
         sessions += gauges.sessions();
         isDiskFull |= gauges.isDiskFull();

@@ -15,6 +15,7 @@ import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.runtime.state.ConditionTracker;
 import io.raftkit.spi.EventLoop;
 import jakarta.inject.Inject;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
@@ -48,6 +49,9 @@ public final class LeaderTimers {
     /** One lane per state machine. Lanes take turns, so that a stuck or busy lane delays no other. */
     private final List<TimerLane> lanes = new ArrayList<>();
 
+    /** An immutable copy of {@link #lanes}, for other threads. */
+    private final List<TimerLane> allLanes;
+
     /** The times of the scheduled checks for due timers. An event loop cannot cancel a scheduled task. */
     private final NavigableSet<Long> checks = new TreeSet<>();
 
@@ -78,6 +82,14 @@ public final class LeaderTimers {
             String subject = (settings + ": the timers of the state machine " + name).strip();
             lanes.add(new TimerLane(subject, source, early.risks()));
         });
+        this.allLanes = List.copyOf(lanes);
+    }
+
+    /** For how long the earliest timer has been due; zero unless this node leads. From any thread. */
+    public Duration lateness() {
+        long now = loops.raft().nanoTime();
+        return Duration.ofNanos(
+                allLanes.stream().mapToLong(lane -> lane.lateness(now)).reduce(0, Math::max));
     }
 
     /** Records a change of role or term. On the raft loop, after it was reported. */

@@ -21,7 +21,8 @@ final class TimerLane {
     private static final long RISK_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /**
-     * How often the same timer may fire in a row before it counts as stuck. Commands that work in batches repeat it.
+     * A timer is stuck if it fires this often in a row, and then for {@link #RISK_NANOS}. Until then it keeps its full
+     * rate, because a command that works through a backlog in batches also repeats its timer.
      */
     private static final int MAX_REPEATS = 100;
 
@@ -31,6 +32,10 @@ final class TimerLane {
 
     private @Nullable TimedCommand<Bytes> lastApplied;
     private long repeats;
+    private long repeatingSince;
+
+    /** When the next timer became due, by the monotonic clock; the highest value if none is due. */
+    private volatile long dueSince = Long.MAX_VALUE;
 
     /** 0 unless the latest attempt has failed. */
     private long backoff;
@@ -72,8 +77,17 @@ final class TimerLane {
         }
         if (timer == null || timer.dueAt() > timeOfLog) {
             reset();
+        } else if (timer.dueAt() > 0) {
+            dueSince = now - TimeUnit.MILLISECONDS.toNanos(timeOfLog - timer.dueAt());
+        } else if (dueSince > now) {
+            dueSince = now; // a deadline such as 0 means "at once", not 1970
         }
         return timer;
+    }
+
+    /** For how many nanoseconds the next timer has been due. From any thread. */
+    long lateness(long now) {
+        return now - Math.min(dueSince, now);
     }
 
     /** The end of the backoff, by the monotonic clock. */
@@ -84,11 +98,17 @@ final class TimerLane {
     void applied(TimedCommand<Bytes> timer, long now) {
         repeats = timer.equals(lastApplied) ? repeats + 1 : 0;
         lastApplied = timer;
-        if (repeats < MAX_REPEATS) {
+        if (repeats <= MAX_REPEATS) {
+            repeatingSince = now;
+        }
+        if (now - repeatingSince < RISK_NANOS) {
             endBackoff();
         } else {
+            backoff = MAX_BACKOFF_NANOS;
+            failingSince = repeatingSince;
             failed(
-                    "a command is applied again and again, but its timer stays due. Let apply remove or move it",
+                    "a command is applied again and again, but its timer stays due. Let apply remove or move it."
+                            + " If it works in batches, give each batch a different command",
                     null,
                     now);
         }
@@ -122,9 +142,10 @@ final class TimerLane {
         }
     }
 
-    /** Forgets the last applied timer, and ends the backoff and its risk. */
+    /** Forgets the last applied timer and the lateness, and ends the backoff and its risk. */
     void reset() {
         lastApplied = null;
+        dueSince = Long.MAX_VALUE;
         endBackoff();
     }
 
