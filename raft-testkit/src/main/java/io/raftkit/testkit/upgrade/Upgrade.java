@@ -25,6 +25,9 @@ import java.util.function.UnaryOperator;
  * <p>Each entry must have the same result and events at every node, in both versions and in every replay, and each
  * query the same answer after the same entry. The new version may add timers, but must keep the times of the old
  * ones. No node may stop, and the new version must become active.
+ *
+ * <p>In each step, the time of the log skips to the next 30 deadlines within 400 days, so that timers fire. A timer
+ * with a short period can therefore keep a much later one from firing.
  */
 public final class Upgrade {
     private static final int COMMANDS_PER_STEP = 20;

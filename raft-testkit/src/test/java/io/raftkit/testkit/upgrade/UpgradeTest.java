@@ -3,6 +3,7 @@ package io.raftkit.testkit.upgrade;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.StateMachines;
+import io.raftkit.fixtures.Alarms;
 import io.raftkit.fixtures.Counter;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.TimedCommand;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("full")
 class UpgradeTest {
@@ -91,6 +93,27 @@ class UpgradeTest {
         @Override
         public Optional<TimedCommand<Bytes>> nextTimer() {
             return timer;
+        }
+    }
+
+    /** Each command sets a reminder after a minute, and an expiry after ten, whose fee rises from some version on. */
+    private static final class Holds extends Alarms {
+        private final int since;
+
+        Holds(int since) {
+            this.since = since;
+        }
+
+        @Override
+        public Bytes apply(ApplyContext context, Bytes command) {
+            if (!command.equals(RING)) {
+                long even = context.timestamp() / 2 * 2; // an odd deadline marks an expiry
+                pending.addAll(List.of(even + 60_000, even + 600_001));
+                return command;
+            }
+            boolean expires =
+                    !pending.isEmpty() && pending.element() <= context.timestamp() && pending.remove() % 2 == 1;
+            return expires ? Bytes.utf8(context.applicationVersion() >= since ? "fee 9" : "fee 5") : command;
         }
     }
 
@@ -159,6 +182,30 @@ class UpgradeTest {
                 () -> new Expiring(hours, command),
                 "nextTimer() differs",
                 "(new version 2) has '" + command + "' at ");
+    }
+
+    @Test
+    void aChangedExpiryIsFoundUnlessItHasAVersionCheck() throws IOException {
+        var first = version(1, () -> new Holds(Integer.MAX_VALUE));
+        assertFound(first, () -> new Holds(0), "the command 'ring'", "'fee 5'", "'fee 9'");
+        assertThatThrownBy(Upgrade.of(first, version(2, () -> new Holds(0)))::run)
+                .hasMessageContaining(" ms, so that timers fire");
+
+        var guarded = version(2, () -> new Holds(2));
+        Upgrade.of(first, guarded).run();
+        Upgrade.of(directory.resolve("samples/1.txt"), guarded).run();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {Long.MIN_VALUE, Long.MAX_VALUE})
+    void aTimerMayBeDueAlwaysOrNever(long dueAt) throws IOException {
+        class Fixed extends Counter {
+            @Override
+            public Optional<TimedCommand<Bytes>> nextTimer() {
+                return Optional.of(new TimedCommand<>(dueAt, Alarms.RING));
+            }
+        }
+        Upgrade.of(sample(version(1, Fixed::new)), version(2, Fixed::new)).run();
     }
 
     @Test

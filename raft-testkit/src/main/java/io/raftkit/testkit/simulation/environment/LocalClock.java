@@ -29,7 +29,7 @@ public record LocalClock(
     }
 
     /** The wall clock in milliseconds since 1970. */
-    long currentTimeMillis() {
+    public long currentTimeMillis() {
         long shown = startedAt + (long) ((time.now() - startedAt) * rate);
         return EPOCH_MILLIS + skewMillis.getAsLong() + shown / NANOS_PER_MILLI;
     }

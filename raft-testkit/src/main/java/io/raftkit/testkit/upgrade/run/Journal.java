@@ -14,6 +14,7 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -42,7 +43,7 @@ public final class Journal {
     public record Answer(String node, Bytes query, List<Bytes> outputs) {}
 
     private final UnaryOperator<Bytes> compared;
-    private final Map<Long, Effect> effects = new TreeMap<>();
+    private final NavigableMap<Long, Effect> effects = new TreeMap<>();
     private final Map<Bytes, Answer> answers = new TreeMap<>();
     private final Map<Long, NextTimer> oldTimers = new TreeMap<>();
     private final Map<Long, NextTimer> newTimers = new TreeMap<>();
@@ -67,6 +68,18 @@ public final class Journal {
     /** What the old version's {@code nextTimer()} returned after each command, in log order. */
     List<NextTimer> timers() {
         return List.copyOf(oldTimers.values());
+    }
+
+    /** The earliest deadline that either version has after the last command; the highest value if there is none. */
+    long nextDeadline() {
+        long index = effects.isEmpty() ? 0 : effects.lastKey();
+        return Math.min(deadline(oldTimers.get(index)), deadline(newTimers.get(index)));
+    }
+
+    private static long deadline(@Nullable NextTimer next) {
+        return next == null || next.timer() == null
+                ? Long.MAX_VALUE
+                : next.timer().dueAt();
     }
 
     /** The index of the last entry that has reached the state machine of any node. */

@@ -14,6 +14,7 @@ import io.raftkit.spi.Admission;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.testkit.simulation.environment.LocalClock;
+import io.raftkit.testkit.simulation.environment.SkippedTime;
 import io.raftkit.testkit.simulation.environment.VirtualLoops;
 import io.raftkit.testkit.simulation.environment.VirtualTime;
 import io.raftkit.testkit.upgrade.run.Server.Deployment;
@@ -44,6 +45,8 @@ final class Servers implements AutoCloseable {
     private static final long JITTER_NANOS = 1_000_000;
 
     private final VirtualTime time = new VirtualTime();
+    private final LocalClock clock = new LocalClock(time, 0, 0, 1, () -> 0, () -> 0);
+    private final SkippedTime skipped = new SkippedTime();
     private final String directory = "upgrade-" + UUID.randomUUID();
     private final Map<NodeId, MemoryLogStore> logs = new TreeMap<>();
     private final Map<NodeId, Deployment> deployed = new TreeMap<>();
@@ -60,10 +63,15 @@ final class Servers implements AutoCloseable {
     private final boolean savesCheckpoints;
 
     private boolean isCrashing;
+    private long skippedMillis;
 
     /** Event loops that tell a closing node whether to imitate a crash, in which case it saves no copy of its state. */
     private final class CrashingLoops implements SkippingLoops {
-        private final VirtualLoops loops = loops();
+        private final VirtualLoops loops;
+
+        CrashingLoops(NodeId id) {
+            loops = loops().following(skipped, id);
+        }
 
         @Override
         public boolean isCrashing() {
@@ -95,7 +103,6 @@ final class Servers implements AutoCloseable {
     }
 
     VirtualLoops loops() {
-        LocalClock clock = new LocalClock(time, 0, 0, 1, () -> 0, () -> 0);
         return new VirtualLoops(time, VirtualTime.Owner.SIMULATION, clock, random.split(), JITTER_NANOS);
     }
 
@@ -146,7 +153,7 @@ final class Servers implements AutoCloseable {
                     .transport(network.transport(id))
                     .admission(Admission.ANY)
                     .config(config)
-                    .loops(new CrashingLoops())
+                    .loops(new CrashingLoops(id))
                     .random(random.split())
                     .build();
             running.put(id, new Server(node, machine, deployment));
@@ -167,6 +174,19 @@ final class Servers implements AutoCloseable {
         isCrashing = true;
         stop(id);
         isCrashing = false;
+    }
+
+    /** The timestamp that a command would get now. */
+    long timeOfLog() {
+        return clock.currentTimeMillis() + skippedMillis;
+    }
+
+    /** Advances the time of the log to at least {@code timestamp}, and returns the skipped milliseconds. */
+    long skipTo(long timestamp) {
+        long millis = Math.max(timestamp, timeOfLog()) - timeOfLog();
+        skippedMillis += millis;
+        skipped.skip(Duration.ofMillis(millis));
+        return millis;
     }
 
     void pass(Duration duration) {

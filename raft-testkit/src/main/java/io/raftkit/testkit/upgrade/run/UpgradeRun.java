@@ -30,6 +30,9 @@ public final class UpgradeRun {
     private static final int MAX_PAUSE_MILLIS = 80;
     private static final int COMMANDS_PER_FAULT = 4;
     private static final Duration DECLARING = Duration.ofSeconds(1);
+    private static final int SKIPS_PER_STEP = 30;
+    private static final Duration FIRING = Duration.ofMillis(40);
+    private static final long MAX_SKIP_MILLIS = Duration.ofDays(400).toMillis();
 
     /**
      * The outcome of a run in which no data was harmed.
@@ -158,6 +161,7 @@ public final class UpgradeRun {
      */
     private void resume(Sample sample) {
         sample.fill(servers, journal, conditions.hasSnapshots());
+        servers.skipTo(sample.log().get(sample.log().size() - 1).timestamp());
         journal.answers().forEach(answer -> oldQueries.add(answer.query()));
         MAJORITY.forEach(id -> start(id, after));
         compare();
@@ -295,11 +299,33 @@ public final class UpgradeRun {
             var unused =
                     send(any(servers.running()), client.version().commands().apply(random));
             servers.pass(Duration.ofMillis(random.nextInt(MAX_PAUSE_MILLIS)));
+            if (i == commands / 2) {
+                fireTimers();
+            }
             if (conditions.hasFaults() && random.nextInt(COMMANDS_PER_FAULT) == 0) {
                 disturb(any(up));
             }
         }
         up.forEach(server -> servers.network().connect(server.node().id()));
+    }
+
+    /**
+     * Skips from one deadline to the next, because one long skip would leave a periodic timer with a backlog. Called in
+     * the middle of a step, so that the remaining commands set timers for the next snapshot or restart.
+     */
+    private void fireTimers() {
+        long limit = servers.timeOfLog() + MAX_SKIP_MILLIS;
+        long skipped = 0;
+        try {
+            for (int i = 0; i < SKIPS_PER_STEP && journal.nextDeadline() <= limit; i++) {
+                skipped += servers.skipTo(journal.nextDeadline());
+                servers.pass(FIRING);
+            }
+        } finally { // the report of a failure needs this step
+            if (skipped > 0) {
+                steps.add("skip " + skipped + " ms, so that timers fire");
+            }
+        }
     }
 
     private void disturb(Server server) {
@@ -336,6 +362,9 @@ public final class UpgradeRun {
             } else if (failure.get() instanceof InvalidRequestException && server.isValid(command)) {
                 throw new AssertionError(server + " refuses its own command " + Journal.show(command) + ": "
                         + failure.get().getMessage());
+            }
+            if (i == conditions.commands() / 2) {
+                fireTimers();
             }
         }
         if (applied == 0) {
