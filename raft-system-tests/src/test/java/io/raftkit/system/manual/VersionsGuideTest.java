@@ -17,6 +17,10 @@ import io.raftkit.typed.Since;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -72,6 +76,72 @@ class VersionsGuideTest {
         long price(ApplyContext context) {
             return 60;
         }
+    }
+
+    record Sales(List<Long> sold) {}
+
+    record IndexedSales(
+            List<Long> sold,
+            @Since(2) Set<Long> index,
+            @Since(2) boolean isIndexed) {}
+
+    static final class Scanning extends DeclaredStateMachine<Buy, String, Long, Sales> {
+        Scanning() {
+            super(new Sales(List.of()));
+        }
+
+        @Override
+        public Long apply(ApplyContext context, Buy command) {
+            setState(new Sales(Stream.concat(state().sold().stream(), Stream.of(context.index()))
+                    .toList()));
+            return query("");
+        }
+
+        @Override
+        public Long query(String any) {
+            return state().sold().stream().distinct().count();
+        }
+    }
+
+    static final class Indexing extends DeclaredStateMachine<Buy, String, Long, IndexedSales> {
+        Indexing() {
+            super(new IndexedSales(List.of(), Set.of(), false));
+        }
+
+        @Override
+        public Long apply(ApplyContext context, Buy command) {
+            if (context.applicationVersion() >= 2 && !state().isIndexed()) {
+                setState(new IndexedSales(state().sold(), new TreeSet<>(state().sold()), true));
+            }
+            Set<Long> index = new TreeSet<>(state().index());
+            if (state().isIndexed()) {
+                index.add(context.index());
+            }
+            List<Long> sold = Stream.concat(state().sold().stream(), Stream.of(context.index()))
+                    .toList();
+            setState(new IndexedSales(sold, index, state().isIndexed()));
+            assertThat(query("")).isEqualTo(sold.size());
+            return query("");
+        }
+
+        @Override
+        public Long query(String any) {
+            return state().isIndexed()
+                    ? state().index().size()
+                    : state().sold().stream().distinct().count();
+        }
+    }
+
+    @Test
+    void firstCommandOfTheNewVersionFillsAnIndex() {
+        var scanning = Application.of(1, PROTOCOL, Scanning::new)
+                .commands(random -> new Buy())
+                .queries(random -> "");
+        var indexing = Application.of(2, PROTOCOL, Indexing::new)
+                .commands(random -> new Buy())
+                .queries(random -> "");
+
+        Upgrade.of(scanning, indexing).run();
     }
 
     @Test
