@@ -1,6 +1,7 @@
 package io.raftkit.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.raftkit.Session;
 import io.raftkit.fixtures.Text;
@@ -12,6 +13,9 @@ import io.raftkit.snapshot.SnapshotArchive;
 import io.raftkit.spi.StateMachine.Capture;
 import io.raftkit.testkit.contract.LoopbackPorts;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -89,7 +93,7 @@ class BackupCommandIT {
     }
 
     @Test
-    void snapshotThatCannotBeWrittenFailsTheCommands() {
+    void snapshotThatCannotBeWrittenFailsTheCommandsAndAnyHttpClient() throws IOException {
         try (RaftServer server = RaftServer.builder()
                 .inMemory()
                 .stateMachine(new Text() {
@@ -109,6 +113,15 @@ class BackupCommandIT {
                 assertThat(failed.exitCode()).isEqualTo(1);
             }
             assertThat(directory).isEmptyDirectory();
+
+            var request = (HttpURLConnection)
+                    URI.create("http://" + server.httpAddress().orElseThrow() + "/backup")
+                            .toURL()
+                            .openConnection();
+            request.setRequestMethod("POST");
+            try (InputStream body = request.getInputStream()) {
+                assertThatIOException().isThrownBy(body::readAllBytes);
+            }
         }
     }
 }

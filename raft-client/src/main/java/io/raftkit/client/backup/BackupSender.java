@@ -8,6 +8,7 @@ import io.raftkit.spi.SnapshotStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -47,6 +48,8 @@ public final class BackupSender implements AutoCloseable {
     private boolean isOriginSent;
     private boolean hasEnded;
 
+    private volatile @Nullable Throwable reportedFailure;
+
     /** The backup begins with the first call of {@link #next}. */
     public BackupSender(Administration node) {
         this.node = node;
@@ -55,6 +58,11 @@ public final class BackupSender implements AutoCloseable {
     /** The next piece; empty after the last. Must not be called after {@link #close}. */
     public CompletableFuture<Bytes> next() {
         return CompletableFuture.supplyAsync(this::nextOrFailure, thread);
+    }
+
+    /** Why the backup has failed, once {@link #next} has returned the piece that says so. */
+    public Optional<Throwable> reportedFailure() {
+        return Optional.ofNullable(reportedFailure);
     }
 
     private Bytes nextOrFailure() {
@@ -110,6 +118,7 @@ public final class BackupSender implements AutoCloseable {
 
     private Bytes failure(Throwable cause) {
         hasEnded = true;
+        reportedFailure = cause;
         String reason = cause.getMessage() == null ? cause.toString() : cause.getMessage();
         Throwable why = cause.getCause();
         return piece(BackupPiece.FAILURE, Bytes.utf8(why == null ? reason : reason + " (" + why + ")"));

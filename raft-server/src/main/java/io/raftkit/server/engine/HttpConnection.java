@@ -436,9 +436,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
                     "aborted the response to a {} request: {}",
                     request.method(),
                     failure == null ? "" : ErrorText.of(Failures.causeOf(failure)));
-            // Reset the connection. A client without chunked encoding would mistake a normal close for the end of the
-            // body.
-            channel.config().setOption(ChannelOption.SO_LINGER, 0);
+            // Without chunks, a client would mistake a normal close for the end of the body, so reset the connection.
+            // Other clients miss the last chunk, and a reset could discard a part that explains the failure.
+            if (isHttp10) {
+                channel.config().setOption(ChannelOption.SO_LINGER, 0);
+            }
             channel.close();
         } else if (part.isEmpty()) {
             endRest();

@@ -16,8 +16,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * {@code POST /backup}, in front of other routes. Its answer consists of the pieces of a {@link BackupSender}, each
- * after its length. The status is sent before the snapshot exists, so a failure is reported in the last piece, not by
- * the HTTP status.
+ * after its length. The status is sent before the snapshot exists, so a failure is reported in the last piece. The
+ * response is then aborted, so that a client that only saves the body fails too.
  */
 public final class BackupRoute implements RequestHandler {
     static final String PATH = "/backup";
@@ -64,6 +64,10 @@ public final class BackupRoute implements RequestHandler {
 
         @Override
         public CompletableFuture<Bytes> next() {
+            Throwable failure = sender.reportedFailure().orElse(null);
+            if (failure != null) {
+                return CompletableFuture.failedFuture(failure);
+            }
             return sender.next().thenApply(piece -> {
                 if (piece.isEmpty()) {
                     return piece;
