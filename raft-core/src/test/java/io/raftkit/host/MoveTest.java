@@ -7,20 +7,30 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.consensus.HostMessage.MoveRequest;
 import io.raftkit.consensus.HostMessage.MoveResponse;
+import io.raftkit.deployment.LocalHost;
+import io.raftkit.deployment.Step;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.UnreachableException;
+import io.raftkit.fixtures.ForwardingLoop;
 import io.raftkit.fixtures.Text;
 import io.raftkit.fixtures.VirtualHosts;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.DrainProgress;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.RaftConfig;
+import io.raftkit.spi.EventLoop;
+import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -290,6 +300,75 @@ class MoveTest {
             assertThatThrownBy(move::join).hasMessageContaining("n4 may not keep up");
         }
         assertThat(configuration().isVoter(target)).isEqualTo(gains);
+    }
+
+    /** While one of its tasks lets time pass, the others wait, as on a thread. */
+    private final class BlockingLoop extends ForwardingLoop {
+        private final Queue<Runnable> tasks = new ArrayDeque<>();
+
+        BlockingLoop() {
+            super(hosts.loop);
+        }
+
+        @Override
+        public EventLoop open(String name) {
+            return new BlockingLoop();
+        }
+
+        @Override
+        public void execute(Runnable task) {
+            tasks.add(task);
+            if (tasks.size() == 1) {
+                super.execute(() -> {
+                    for (; !tasks.isEmpty(); tasks.remove()) {
+                        tasks.element().run();
+                    }
+                });
+            }
+        }
+
+        @Override
+        public void schedule(long delayNanos, Runnable task) {
+            super.schedule(delayNanos, () -> execute(task));
+        }
+    }
+
+    /** If the source is n4 too, the move repairs a replica that n4 has lost. */
+    @ParameterizedTest
+    @ValueSource(strings = {"n1", "n4"})
+    void moveEndsOnlyWhenItsTargetHasRestoredTheState(String from) {
+        GroupId large = GroupId.of("large");
+        List<String> members = List.of(from, "n2", "n3");
+        RaftConfig config = RaftConfig.builder().trailingEntries(0).build();
+        members.forEach(id -> hosts.host(id)
+                .group("large")
+                .config(config)
+                .members(endpoints(from, "n2", "n3"))
+                .start());
+        hosts.write("large", "x");
+        members.forEach(id -> hosts.result(hosts.node(id, "large").snapshot()));
+        if (from.equals("n4")) {
+            hosts.host("n4").remove(large);
+        }
+        hosts.host("n4").close();
+        List<String> events = new ArrayList<>();
+        hosts.start(hosts.builder("n4")
+                .loops(new BlockingLoop())
+                .groups(group -> group.stateMachine(new Text() {
+                    @Override
+                    public void restore(InputStream state) throws IOException {
+                        hosts.loop.pass(Duration.ofMinutes(1));
+                        super.restore(state);
+                        events.add("restored");
+                    }
+                })));
+        ClusterId cluster = hosts.awaitLeader("large").status().configuration().clusterId();
+
+        hosts.result(LocalHost.of(hosts.host("n2"))
+                .run(new Step.Move(large, cluster, NodeId.of(from), endpoint("n4")))
+                .thenRun(() -> events.add("moved")));
+
+        assertThat(events).containsExactly("restored", "moved");
     }
 
     private CompletableFuture<Void> move(String from, String to) {

@@ -198,7 +198,7 @@ public final class MemberCommand {
     @Command(
             name = "replace",
             description = {
-                "Adds a member, waits until it votes, and then removes another one.",
+                "Adds a member, waits until it has caught up, and then removes another one.",
                 "The new node may have the address of a dead member, and then also its id.",
                 "Start the new node meanwhile, and let it join. To move a member, restart it at its new address."
             },

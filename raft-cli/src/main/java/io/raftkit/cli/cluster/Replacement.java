@@ -45,6 +45,9 @@ final class Replacement {
     private final Set<String> reported = new HashSet<>();
     private int pauses;
 
+    /** For how many polls in a row the new member was connected, but could not be asked. */
+    private int pollsUnasked;
+
     Replacement(ClusterAccess cluster, NodeId old, Endpoint member, Consumer<String> report) {
         this.cluster = cluster;
         this.old = old;
@@ -175,8 +178,13 @@ final class Replacement {
             wasMember = suffrage != null;
             Suffrage ofOld = now.find(old).map(Member::suffrage).orElse(null);
             boolean isVoteKept = ofOld != Suffrage.VOTER; // a spare learner may already have taken its vote
-            pollsAsSpare = wasMember && isVoteKept && mayServe(member.id(), cluster.servers()) ? pollsAsSpare + 1 : 0;
-            if (suffrage == Suffrage.VOTER || pollsAsSpare >= POLLS_TO_SEE_SPARE) {
+            Map<String, ServerView> servers = cluster.servers();
+            pollsAsSpare = wasMember && isVoteKept && mayServe(member.id(), servers) ? pollsAsSpare + 1 : 0;
+            // A removed member stops serving, so it stays while it runs. A dead one only enlarges the majority.
+            boolean oldRuns = runs(old, servers);
+            boolean lacksState = lacksState(servers, now);
+            boolean mustStay = oldRuns && lacksState;
+            if (!mustStay && (suffrage == Suffrage.VOTER || pollsAsSpare >= POLLS_TO_SEE_SPARE)) {
                 if (ofOld != null) {
                     requireMajorityWithoutOld(now);
                     MemberCommand.remove(cluster, old, MemberCommand.LIMIT, this::say);
@@ -184,18 +192,58 @@ final class Replacement {
                 if (suffrage != Suffrage.VOTER) {
                     say("node " + member.id() + " is a learner or spare: node " + old + " had no vote to pass on");
                 }
+                if (lacksState) {
+                    awaitState(now);
+                }
                 return;
             }
-            if (wasMember && !isVoteKept && takesSteps) {
+            // The leader completes a requested swap by itself, as soon as the new member has the log.
+            boolean maySwap = !oldRuns || (runs(member.id(), servers) && !lacksState);
+            if (wasMember && !isVoteKept && takesSteps && maySwap) {
                 takesSteps = step();
             }
-            if (++polls == POLLS_TO_CONNECT && !isConnected(member.id(), cluster.servers())) {
+            if (++polls == POLLS_TO_CONNECT && !isConnected(member.id(), servers)) {
                 say("node " + member.id() + " has not connected at " + member.address()
                         + " yet; still waiting. If it is not running, start it there with --join."
                         + " If the address is wrong, run 'raftkit member remove " + member.id() + "'");
             }
-            pause(waiting);
+            pause(lacksState ? waitingForState() : waiting);
         }
+    }
+
+    /**
+     * Whether the new member runs, but is still restoring a snapshot or applying its log. A vote only proves that it
+     * has stored them, and its health shows no lag in the first seconds, so it must have applied {@code now}. Call this
+     * once per poll.
+     */
+    private boolean lacksState(Map<String, ServerView> servers, Members now) {
+        ServerView view = servers.get(member.id().value());
+        ServerView.Details own = view == null ? null : view.details();
+        boolean runs = runs(member.id(), servers);
+        pollsUnasked = runs && own == null ? pollsUnasked + 1 : 0;
+        if (pollsUnasked > POLLS_TO_CONNECT) {
+            say("warning: node " + member.id() + " cannot be asked whether it has restored the state. Before you"
+                    + " stop or replace a further member, wait until its /health/serving succeeds");
+            return false;
+        }
+        return runs && (own == null || lags(own, now.configurationIndex()));
+    }
+
+    private static boolean lags(ServerView.Details server, long index) {
+        Long applied = server.log().applied();
+        return (applied != null && applied < index)
+                || "restoring".equals(server.cause())
+                || "behind".equals(server.cause());
+    }
+
+    private void awaitState(Members now) throws IOException, InterruptedException {
+        while (lacksState(cluster.servers(), now)) {
+            pause(waitingForState());
+        }
+    }
+
+    private String waitingForState() {
+        return "waiting until node " + member.id() + " has restored the state and caught up: see 'raftkit status'";
     }
 
     /**
@@ -280,6 +328,7 @@ final class Replacement {
                 && now.voters().size() < number
                 && pollsAsSpare < POLLS_TO_SEE_SPARE);
         Member found = now.find(old).orElseThrow(() -> new IOException("node " + old + " is no longer a member"));
+        awaitState(now);
         say("node " + old + " runs at " + found.address() + ", as " + Members.suffrage(found));
     }
 

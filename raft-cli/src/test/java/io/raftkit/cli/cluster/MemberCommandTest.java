@@ -10,6 +10,7 @@ import io.raftkit.model.Suffrage;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -18,15 +19,23 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class MemberCommandTest {
     private static final NodeId N1 = NodeId.of("n1");
 
     private final List<String> changes = new ArrayList<>();
     private Map<String, ServerView> servers = Map.of();
+
+    /** The answers to the first polls; later ones get {@link #servers}. */
+    private final Queue<Map<String, ServerView>> earlierServers = new ArrayDeque<>();
+
+    private int swaps;
 
     /** The voters n1 and n2, and whatever {@code committed} names in turn; null while a change is not committed. */
     private ClusterAccess cluster(boolean completesChanges, @Nullable String... committed) {
@@ -37,8 +46,11 @@ class MemberCommandTest {
                 (proxy, method, arguments) -> switch (method.getName()) {
                     case "members" -> members("n1:voter n2:voter");
                     case "committedMembers" -> Optional.ofNullable(next.next()).map(MemberCommandTest::members);
-                    case "servers" -> servers;
-                    case "replace" -> null;
+                    case "servers" -> earlierServers.isEmpty() ? servers : earlierServers.remove();
+                    case "replace" -> {
+                        swaps++;
+                        yield null;
+                    }
                     default -> {
                         if (arguments[0].toString().startsWith("n2=")) {
                             throw new IOException("node n2 is already a member");
@@ -145,5 +157,65 @@ class MemberCommandTest {
                 .withMessageContaining("do not stop node n1 yet");
         MemberCommand.remove(cluster(false, null, "n2:voter"), N1, Duration.ofMinutes(1), changes::add);
         assertThat(changes).last().asString().startsWith("waiting until a majority");
+    }
+
+    private static ServerView server(String role, long applied, String cause, String... connected) {
+        var log = new ServerView.Log(1L, 1L, 1L, applied);
+        var details = new ServerView.Details("n1", log, cause, null, null, null, List.of(), false);
+        return new ServerView(role, cause.equals("none") ? "" : cause, List.of(connected), null, details);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "voter, follower, 0, none",
+        "voter, follower, 1, behind",
+        "learner, learner, 0, restoring",
+        "learner, newcomer, 0, not_a_member"
+    })
+    @Tag("full")
+    void runningMemberStaysWhileItsSuccessorLacksTheState(String suffrage, String role, long applied, String cause) {
+        servers = Map.of("n1", server("leader", 1, "none"), "n3", server(role, applied, cause));
+
+        assertThatIOException()
+                .isThrownBy(() -> replace(cluster(true, "n1:voter n3:" + suffrage, "n1:voter"), "n1", "n3=:7003"))
+                .withMessageContaining("n3 is no longer a member");
+
+        assertThat(changes).containsExactly("add n3=:7003");
+        assertThat(swaps).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"n1, remove n1", "n2, readmit n2"})
+    @Tag("full")
+    void deadMemberIsReplacedAtOnceButTheCommandWaitsForTheState(String old, String change) throws Exception {
+        earlierServers.addAll(Collections.nCopies(3, Map.of("n2", server("follower", 0, "restoring"))));
+        servers = Map.of("n2", server("follower", 1, "none"));
+
+        replace(cluster(true, "n1:voter n2:voter"), old, "n2=:7002");
+
+        assertThat(changes).containsExactly(change);
+        assertThat(earlierServers).isEmpty();
+    }
+
+    @Test
+    void deadVoterIsNotAwaitedAsASuccessor() {
+        servers = Map.of("n1", server("leader", 1, "none"));
+
+        assertThatIOException()
+                .isThrownBy(() -> replace(cluster(true, "n1:voter n2:voter"), "n1", "n2=:7002"))
+                .withMessageContaining("n1 is still needed");
+    }
+
+    @Test
+    @Tag("full")
+    void successorThatCannotBeAskedEndsTheWaitWithAWarning() throws Exception {
+        servers = Map.of("n1", server("leader", 1, "none", "n2"));
+        String[] committed = Collections.nCopies(5, "n1:voter n2:voter").toArray(String[]::new);
+
+        MemberCommand.replace(cluster(true, committed), N1, Endpoint.parse("n2=:7002"), changes::add);
+
+        assertThat(changes)
+                .anyMatch(line -> line.contains("n2 cannot be asked"))
+                .endsWith("remove n1");
     }
 }

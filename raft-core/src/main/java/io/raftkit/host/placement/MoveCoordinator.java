@@ -245,7 +245,8 @@ final class MoveCoordinator {
         if (order.isRepair()) {
             // The repaired replica needs no vote if it had none, or if a spare has become a voter in its place.
             boolean needsNoVote = !source.isVoter() || freePlaces(members) == 0;
-            return isAdded(members) && (present.isVoter() || (needsNoVote && hasCaughtUp()));
+            // A vote is not enough: the leader promotes a learner that has stored a snapshot, but not yet restored it.
+            return isAdded(members) && hasCaughtUp() && (present.isVoter() || needsNoVote);
         }
         return !members.concerns(source.id())
                 && (present.suffrage() != Suffrage.OBSERVER || source.suffrage() == Suffrage.OBSERVER);
