@@ -4,15 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.RaftConfig;
 import io.raftkit.spi.StateMachine.ApplyContext;
+import io.raftkit.spi.StateMachine.Capture;
 import io.raftkit.typed.Codec;
 import io.raftkit.typed.DeclaredStateMachine;
 import io.raftkit.typed.Protocol;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Version 2 raises a price from 10 to 11, and is rolled out under traffic. */
 class UnguardedChangeTest {
@@ -21,6 +31,11 @@ class UnguardedChangeTest {
 
     private final VirtualCluster cluster = new VirtualCluster();
     private boolean doResultsVary;
+    private boolean compares = true;
+    private boolean doCapturesFail;
+
+    /** What happens while a node writes its next capture. */
+    private final Map<String, Runnable> duringWrite = new HashMap<>();
 
     @BeforeEach
     void startVersionOne() {
@@ -39,6 +54,7 @@ class UnguardedChangeTest {
                 id,
                 node -> node.members(IDS.stream().map(VirtualCluster::endpoint).toList())
                         .applicationVersion(version)
+                        .config(RaftConfig.builder().compareReplicas(compares).build())
                         .stateMachine(PROTOCOL.stateMachine(new DeclaredStateMachine<String, String, String, Long>(0L) {
                             @Override
                             public String apply(ApplyContext context, String command) {
@@ -50,6 +66,18 @@ class UnguardedChangeTest {
                             @Override
                             public String query(String any) {
                                 return "" + state();
+                            }
+
+                            @Override
+                            public Capture capture() {
+                                Capture capture = super.capture();
+                                return target -> {
+                                    if (doCapturesFail) {
+                                        throw new IOException("this state cannot be written");
+                                    }
+                                    Optional.ofNullable(duringWrite.remove(id)).ifPresent(Runnable::run);
+                                    capture.writeTo(target);
+                                };
                             }
                         })));
     }
@@ -164,5 +192,62 @@ class UnguardedChangeTest {
 
         assertHealthyAndEqual();
         assertThat(activeVersion()).isEqualTo(2);
+    }
+
+    /** For how many seconds n1 is not ready while these members write snapshots that take so long. */
+    private int unreadyDuringSnapshots(String writers, int seconds) {
+        AtomicInteger unready = new AtomicInteger();
+        Runnable next = () -> {
+            for (int i = 0; i < seconds; i++) {
+                cluster.pass(Duration.ofSeconds(1));
+                unready.addAndGet(cluster.node("n1").health().isReady() ? 0 : 1);
+            }
+        };
+        cluster.await(() -> cluster.node("n1").status().lastApplied()
+                >= cluster.leader().status().commitIndex());
+        for (String id : writers.split(" ", -1)) {
+            duringWrite.put(id, next);
+            next = () -> cluster.get(cluster.node(id).snapshot());
+        }
+        next.run();
+        return unready.get();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"n1", "n2", "n2 n3"})
+    void readinessWaitsForAVerdictThatSnapshotsDelay(String writers) {
+        deploy("n1", 2, false);
+
+        assertThat(unreadyDuringSnapshots(writers, 90)).isEqualTo(90);
+
+        cluster.await(() -> {
+            assertThat(cluster.node("n1").health().isReady()).isFalse();
+            return cluster.node("n1").health().reason().contains("is outvoted");
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"n2, 3", "n2 n3, 241"})
+    void aGuardedChangeWaitsForOneEqualHashAndNotForEver(String writers, int maxSeconds) {
+        deploy("n1", 2, true);
+
+        assertThat(unreadyDuringSnapshots(writers, maxSeconds + 5)).isLessThanOrEqualTo(maxSeconds);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void readinessDoesNotWaitForAVerdictThatCannotCome(boolean becauseCapturesFail) {
+        compares = becauseCapturesFail;
+        for (String id : List.of("n2", "n3")) {
+            deploy(id, 1, true);
+            sell(10);
+        }
+        compares = true;
+        deploy("n1", 2, true);
+        doCapturesFail = becauseCapturesFail;
+
+        sell(40);
+
+        assertThat(cluster.node("n1").health().reason()).isEmpty();
     }
 }

@@ -132,6 +132,16 @@ record Evidence(NodeId self, Configuration members, Map<NodeId, HashReport> repo
                 && (!members.isJoint() || isMajorityOf(group, members.outgoingVoters()));
     }
 
+    /** Whether the members that report this application version are a majority. */
+    static boolean isMajority(Map<NodeId, HashReport> reports, int version, Configuration members) {
+        return isMajority(
+                reports.entrySet().stream()
+                        .filter(each -> each.getValue().version() == version)
+                        .map(Map.Entry::getKey)
+                        .toList(),
+                members);
+    }
+
     private static boolean isMajorityOf(Collection<NodeId> group, Set<NodeId> voters) {
         return 2 * group.stream().filter(voters::contains).count() > voters.size();
     }

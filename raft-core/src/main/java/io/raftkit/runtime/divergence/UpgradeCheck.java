@@ -34,13 +34,11 @@ import org.slf4j.LoggerFactory;
 final class UpgradeCheck {
     private static final Logger LOG = LoggerFactory.getLogger(UpgradeCheck.class);
 
-    /**
-     * The node becomes ready after this many calls of {@link #step} without progress, and after {@link #MAX_STEPS} at
-     * the latest.
-     */
+    /** The node becomes ready after this many calls of {@link #step} in which no verdict was to be expected. */
     private static final int MAX_IDLE_STEPS = 10;
 
-    private static final int MAX_STEPS = 300;
+    /** The longest delay of readiness: four minutes by default, for a slow snapshot and the hash that follows it. */
+    private static final int MAX_HEARTBEATS = 2_400;
 
     private final NodeSettings settings;
     private final LocalSchemas schemas;
@@ -56,7 +54,7 @@ final class UpgradeCheck {
     private volatile boolean isFirst = true;
     private long comparedTo;
     private long dueAt = Long.MIN_VALUE;
-    private int steps;
+    private long readyAt = Long.MAX_VALUE;
     private int idleSteps;
 
     @Inject
@@ -122,8 +120,14 @@ final class UpgradeCheck {
         if (!isPossible() || checksums.lastApplied() <= comparedTo || clock.nanoTime() < dueAt) {
             return 0;
         }
-        idleSteps += survey.isWorking() ? 0 : 1;
-        if (++steps > MAX_STEPS || idleSteps > MAX_IDLE_STEPS) {
+        long now = clock.nanoTime();
+        readyAt = Math.min(
+                readyAt,
+                now + MAX_HEARTBEATS * settings.config().heartbeatInterval().toNanos());
+        // A member that writes a snapshot answers, but sends no hash until it has finished.
+        boolean expectsVerdict = !hasher.hasFailed() && survey.reachesMajorityOf(activeVersion());
+        idleSteps += survey.isWorking() || expectsVerdict ? 0 : 1;
+        if (now >= readyAt || idleSteps > MAX_IDLE_STEPS) {
             isFirst = false;
         }
         return comparedTo + 1;
@@ -140,6 +144,8 @@ final class UpgradeCheck {
             comparedTo = found.own().index();
             dueAt = clock.nanoTime() + hasher.restNanos();
             survey.restart();
+        } else if (!Evidence.isMajority(found.reports(), activeVersion(), found.members())) {
+            return; // the missing hashes may still outvote this node
         }
         isFirst = false;
     }
