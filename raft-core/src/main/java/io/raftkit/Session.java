@@ -99,7 +99,9 @@ public final class Session implements AutoCloseable {
      * bulk loads: no command is refused as overloaded while later ones are applied. The wait ends with the session.
      *
      * <p>A session holds at most 16,000 pending commands, and at most {@code maxPendingBytes}. While the leader is
-     * overloaded, the limit drops to the commands that the leader can apply in 1.5 times {@code requestTimeout}.
+     * overloaded, the limit drops to the commands that the leader can apply in 1.5 times {@code requestTimeout}. This
+     * method waits earlier, so that other clients are still served: it keeps about a second of work pending, but at
+     * least 64 commands.
      *
      * @throws InterruptedException if the thread is interrupted while it waits; the command is not proposed
      * @throws IllegalStateException on a thread that runs callbacks of the node or client

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Timeout;
 class BulkLoadIT {
     private static final Protocol<String, String, String> TEXT = new Protocol<>(Codec.TEXT, Codec.TEXT, Codec.TEXT);
     private static final int COMMANDS = 500;
-    private static final String COMMAND = "x".repeat(20_000);
+    private static final String COMMAND = "x".repeat(100_000);
 
     private final CompletableFuture<Void> mayApply = new CompletableFuture<>();
     private final AtomicInteger proposed = new AtomicInteger();
@@ -87,7 +87,7 @@ class BulkLoadIT {
         node.start();
         producer.start();
         Eventually.holds(
-                "the producer waits", () -> proposed.get() > 200 && producer.getState() == Thread.State.WAITING);
+                "the producer waits", () -> proposed.get() > 40 && producer.getState() == Thread.State.WAITING);
     }
 
     @AfterEach

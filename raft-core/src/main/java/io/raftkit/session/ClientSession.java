@@ -103,6 +103,7 @@ public final class ClientSession {
     // Guarded by this object.
     private final CommandWindow window = new CommandWindow();
     private final SessionBacklog backlog;
+    private final LoadLimit load;
     private final Set<RequestFuture<Void>> awaitingEnd = new LinkedHashSet<>();
     private long lastTicket;
     private long lastIndex;
@@ -121,6 +122,7 @@ public final class ClientSession {
         this.renewal = new Renewal(this, window, link, timeout, openedAt);
         this.retention = new ResultRetention(this, window, link);
         this.backlog = new SessionBacklog(window, link);
+        this.load = new LoadLimit(link.requestTimeout(), openedAt.nanos());
         this.deadlines = new Deadlines(link);
         this.retransmission = new RetransmissionTimer(link::schedule, this::oldest, renewal::renewNow);
         this.stop = () -> end(() -> unknown(whyStopped(link)), () -> stopped(link));
@@ -221,12 +223,18 @@ public final class ClientSession {
         Answer answer = new Answer();
         RaftException refusal;
         synchronized (this) {
-            while (end == null && (!window.hasRoomFor(command, link.maxPendingBytes()) || window.isAtSendLimit())) {
+            while (end == null && !hasRoomToLoad(command)) {
                 wait();
             }
             refusal = admit(command, 0, answer);
         }
         return withoutAddress(sendUnless(refusal, answer));
+    }
+
+    synchronized boolean hasRoomToLoad(Bytes command) {
+        return window.hasRoomFor(command, link.maxPendingBytes())
+                && !window.isAtSendLimit()
+                && window.size() < load.commands(link.nanoTime());
     }
 
     /**
@@ -358,6 +366,9 @@ public final class ClientSession {
         boolean isFirst = !sent.command.isDecided;
         window.decided(sent.command);
         backlog.answered();
+        if (isFirst) {
+            load.answered(link.nanoTime());
+        }
         notifyAll(); // producers wait for room
         if (window.isNarrowed()) {
             sendMore(sent);

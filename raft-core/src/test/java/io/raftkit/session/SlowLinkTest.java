@@ -6,10 +6,7 @@ import io.raftkit.error.OutcomeUnknownException;
 import io.raftkit.fixtures.VirtualLoop;
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
-import io.raftkit.model.ClockReading;
-import io.raftkit.model.ClusterId;
 import io.raftkit.session.SessionResponse.Status;
-import io.raftkit.spi.SessionLink;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,8 +23,12 @@ class SlowLinkTest {
     private long sentBytes;
 
     /** Carries every request in its turn, also after it has timed out. */
-    private final class Link implements SessionLink {
+    private final class Link extends VirtualLink {
         private long freeAt;
+
+        Link() {
+            super(loop, Duration.ofSeconds(10));
+        }
 
         @Override
         public CompletableFuture<Applied> applyRequest(Bytes request) {
@@ -39,55 +40,6 @@ class SlowLinkTest {
             schedule(requestTimeout(), () -> answer.completeExceptionally(new OutcomeUnknownException("timeout")));
             return answer;
         }
-
-        @Override
-        public CompletableFuture<Applied> applyRequest(Bytes request, ClusterId only) {
-            return applyRequest(request);
-        }
-
-        @Override
-        public ClusterId cluster() {
-            return ClusterId.NONE;
-        }
-
-        @Override
-        public void check(Bytes command) {}
-
-        @Override
-        public long maxPendingBytes() {
-            return 64 << 20;
-        }
-
-        @Override
-        public Duration requestTimeout() {
-            return Duration.ofSeconds(10);
-        }
-
-        @Override
-        public boolean isRemoved() {
-            return false;
-        }
-
-        @Override
-        public long nanoTime() {
-            return loop.nanoTime();
-        }
-
-        @Override
-        public ClockReading clocks() {
-            return loop.clocks();
-        }
-
-        @Override
-        public void schedule(Duration delay, Runnable task) {
-            loop.schedule(delay.toNanos(), task);
-        }
-
-        @Override
-        public void onClose(Runnable action) {}
-
-        @Override
-        public void forget(Runnable action) {}
     }
 
     @Test
