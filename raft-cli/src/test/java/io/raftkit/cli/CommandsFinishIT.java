@@ -1,13 +1,17 @@
 package io.raftkit.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchIOException;
 
 import io.raftkit.RaftNode;
 import io.raftkit.fixtures.Counter;
 import io.raftkit.fixtures.Eventually;
+import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
 import io.raftkit.server.Backups;
 import java.io.IOException;
+import java.net.URI;
+import java.net.URL;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +70,30 @@ class CommandsFinishIT extends ThreeHosts {
         start(3);
         way = "--client";
         await("create on n3", "group", "create", "b", "--replicas", 1, "--plan");
+    }
+
+    @Test
+    void hostsAcceptNewGroupsAfterTheStateMachineOfTheirOnlyGroupHasThrown() throws IOException {
+        way = "--client";
+        machines = () -> new Counter() {
+            @Override
+            public Bytes apply(ApplyContext context, Bytes command) {
+                throw new IllegalStateException("a faulty command");
+            }
+        };
+        startWithHttpOnlyAtN1();
+        succeeds(run("group", "create", "a", "--members", "n1"));
+        var unused = server(1).host().node(GroupId.of("a")).orElseThrow().propose(Bytes.utf8("1"));
+        URL probe = URI.create("http://" + server(1).httpAddress().orElseThrow() + "/health/ready")
+                .toURL();
+        Eventually.holds(
+                "n1 is not ready",
+                () -> catchIOException(() -> probe.openStream().close()) != null);
+        machines = Counter::new;
+
+        succeeds(run("group", "create", "b", "--replicas", 3));
+
+        assertThat(add(1, "b")).isOne();
     }
 
     @Test

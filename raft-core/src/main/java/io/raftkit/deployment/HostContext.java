@@ -13,7 +13,8 @@ import java.util.List;
  * @param missing the groups whose leaders count the host as a member, although it has no replica
  * @param others all other hosts that the host knows
  * @param unconnected the members of its groups to which it cannot send
- * @param isUnready whether its server fails the readiness probe for another reason than a recent start
+ * @param isUnready whether its server fails the readiness probe for another reason than a recent start, or
+ *     exceptions from running state machines
  * @param neverBootstraps whether its server's settings forbid it to begin a group
  */
 public record HostContext(

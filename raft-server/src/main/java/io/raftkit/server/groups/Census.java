@@ -1,6 +1,8 @@
 package io.raftkit.server.groups;
 
 import io.raftkit.RaftHost;
+import io.raftkit.RaftNode;
+import io.raftkit.error.StorageException;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeGauges;
@@ -46,6 +48,9 @@ final class Census {
     /** The number of replicas that have failed or could not start, without those that the application leaves closed. */
     int failed;
 
+    /** Those of the {@link #failed} replicas that could not start, or whose storage has failed. */
+    private int failedByHost;
+
     int leaders;
     int ready;
     int quiet;
@@ -79,8 +84,13 @@ final class Census {
                     ? host.startFailure(group).isPresent()
                     : !row.health().isLive();
             failed += hasFailed ? 1 : 0;
+            failedByHost += hasFailed && (row.status() == null || hasStorageFailed(host, group)) ? 1 : 0;
         }
         byRank.forEach(rows::addAll);
+    }
+
+    private static boolean hasStorageFailed(RaftHost host, GroupId group) {
+        return host.node(group).flatMap(RaftNode::failure).orElse(null) instanceof StorageException;
     }
 
     private void count(GroupRow row) {
@@ -119,6 +129,11 @@ final class Census {
     /** Whether more than half of the groups have failed here or are missing, which points to a fault of the host. */
     boolean mostAreLost() {
         return 2 * (failed + missing) > groups();
+    }
+
+    /** Like {@link #mostAreLost}, without groups whose state machine has thrown: a new group would still run here. */
+    boolean mostAreLostByHost() {
+        return 2 * (failedByHost + missing) > groups();
     }
 
     /** The number of groups that this host should serve. */

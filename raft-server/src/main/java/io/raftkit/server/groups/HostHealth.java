@@ -91,9 +91,9 @@ public final class HostHealth {
                 && !view.census().mostAreReady();
     }
 
-    /** Whether most groups have failed or are missing here, which fails the readiness probe. */
+    /** Whether most groups are missing here, could not start or have lost their storage, so that new ones may too. */
     public boolean hasLostMostGroups() {
-        return view.census().mostAreLost();
+        return view.census().mostAreLostByHost();
     }
 
     /** Answers a probe. {@code live} does not look at the groups. */
