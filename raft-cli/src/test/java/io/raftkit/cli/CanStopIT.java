@@ -149,4 +149,25 @@ class CanStopIT {
         String all = "--client=n1=%s,n2=%s,n3=%s".formatted(clients.get(0), clients.get(1), clients.get(2));
         Eventually.holds("the verdict", () -> Tool.run("status", all).output().contains("tolerates 0"));
     }
+
+    @Test
+    void aSpareBesideASingleVoterCanStop() {
+        for (int i = 0; i < 2; i++) {
+            RaftServerBuilder builder = RaftServer.builder()
+                    .id("n" + (i + 1))
+                    .directory(directory.resolve("data" + i))
+                    .arguments("--keep-voters=1", "--segment-bytes=256KiB")
+                    .http(http.get(i))
+                    .clients(clients.get(i))
+                    .stateMachine(new Counter());
+            servers.add((i == 0
+                            ? builder.members(members[0])
+                            : builder.address(address()).join(members[0]))
+                    .start());
+        }
+        await(0, "n2", "status"); // a learner that is not healthy can stop anyway
+
+        await(0, "n2 can stop", "status --can-stop n2");
+        await(1, "too few voters", "status --can-stop n1");
+    }
 }

@@ -65,6 +65,11 @@ public final class RemoteAdministration implements Administration {
         return askOnce(server, ExecutingQueries.STATUS_REQUEST, reply -> ServerReports.decodeRisks(reply.body()));
     }
 
+    /** See {@code RaftNode.isSpare}; false if the server runs a release before 0.7.0. Fails like {@link #report}. */
+    public CompletableFuture<Boolean> isSpare(NodeId server) {
+        return askOnce(server, ExecutingQueries.STATUS_REQUEST, reply -> ServerReports.decodeSpare(reply.body()));
+    }
+
     @Override
     public CompletableFuture<NodeStatus> status() {
         return AnyServerCall.ask(

@@ -165,8 +165,10 @@ final class ClientAccess implements ClusterAccess {
         CompletableFuture<Optional<ServerVersions>> versions =
                 administration.versions(id).exceptionally(failure -> Optional.empty());
         CompletableFuture<List<Risk>> risks = administration.risks(id);
-        return CompletableFuture.allOf(report, versions, risks)
-                .thenApply(all -> ServerView.of(report.join(), versions.join().orElse(null), risks.join()))
+        CompletableFuture<Boolean> isSpare = administration.isSpare(id);
+        return CompletableFuture.allOf(report, versions, risks, isSpare)
+                .thenApply(
+                        all -> ServerView.of(report.join(), versions.join().orElse(null), risks.join(), isSpare.join()))
                 .exceptionally(failure -> ServerView.silent(
                         "no answer: " + FailureCode.cause(failure).getMessage()));
     }

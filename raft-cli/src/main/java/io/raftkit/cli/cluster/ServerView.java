@@ -37,7 +37,7 @@ public record ServerView(
         @Nullable Details details) {
     /**
      * What a server reports about itself. Servers of earlier releases leave out the nullable parts, and {@code members}
-     * and {@code isSpare} are available only over HTTP.
+     * is available only over HTTP.
      */
     record Details(
             @Nullable String leader,
@@ -72,7 +72,7 @@ public record ServerView(
         return new ServerView(null, reason, List.of(), null, null);
     }
 
-    static ServerView of(ServerReport report, @Nullable ServerVersions versions, List<Risk> risks) {
+    static ServerView of(ServerReport report, @Nullable ServerVersions versions, List<Risk> risks, boolean isSpare) {
         NodeStatus status = report.status();
         ClusterId cluster = status.configuration().clusterId();
         Levels levels = status.configuration().levels();
@@ -87,7 +87,7 @@ public record ServerView(
                         levels.application()),
                 versions == null ? null : release(versions),
                 risks,
-                false);
+                isSpare);
         return new ServerView(
                 status.role().name().toLowerCase(Locale.ROOT).replace('_', '-'),
                 report.health().reason(),

@@ -19,6 +19,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -34,9 +35,9 @@ public final class ServerReports {
 
     private ServerReports() {}
 
-    /** The encoded report of a node, with its versions and risks. */
+    /** The encoded report of a node, with its versions, its risks, and whether it is a spare. */
     public static Bytes describe(RaftNode node) {
-        return encode(
+        Bytes report = encode(
                 of(node),
                 new ServerVersions(
                         RaftKitVersion.current(),
@@ -44,6 +45,9 @@ public final class ServerReports {
                         node.declaredVersion(),
                         node.awaitsConfirmation()),
                 node.risks());
+        byte[] whole = Arrays.copyOf(report.toByteArray(), report.length() + 1);
+        whole[report.length()] = (byte) (node.isSpare() ? 1 : 0);
+        return Bytes.wrap(whole);
     }
 
     static ServerReport of(RaftNode node) {
@@ -126,11 +130,25 @@ public final class ServerReports {
     /** The risks that follow a report; none from a server before 0.4.0. */
     public static List<Risk> decodeRisks(Bytes encoded) {
         try (DataInputStream source = new DataInputStream(encoded.asInputStream())) {
-            var unused = read(source);
-            return versions(source).isEmpty() ? List.of() : RiskReports.read(source);
+            return readThroughRisks(source);
         } catch (IOException e) {
             throw new IllegalArgumentException("a server's report is truncated: cannot read its risks", e);
         }
+    }
+
+    /** Whether the server is a spare; false from a server before 0.7.0. */
+    public static boolean decodeSpare(Bytes encoded) {
+        try (DataInputStream source = new DataInputStream(encoded.asInputStream())) {
+            var unused = readThroughRisks(source);
+            return source.read() == 1;
+        } catch (IOException e) {
+            throw new IllegalArgumentException("a server's report is truncated", e);
+        }
+    }
+
+    private static List<Risk> readThroughRisks(DataInputStream source) throws IOException {
+        var unused = read(source);
+        return versions(source).isEmpty() ? List.of() : RiskReports.read(source);
     }
 
     private static Optional<ServerVersions> versions(DataInputStream source) throws IOException {

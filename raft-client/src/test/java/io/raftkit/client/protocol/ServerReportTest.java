@@ -52,6 +52,7 @@ class ServerReportTest {
                 .startsWith(ServerReports.encode(report, null, List.of()).toByteArray());
         assertThat(ServerReports.decode(encoded)).isEqualTo(report);
         assertThat(ServerReports.decodeVersions(encoded)).contains(versions);
+        assertThat(ServerReports.decodeSpare(encoded)).isFalse();
         assertThat(ServerReports.decodeVersions(ServerReports.encode(report, null, List.of())))
                 .isEmpty();
     }
