@@ -264,12 +264,17 @@ final class CoordinationState implements StateMachine {
             throw new IOException("the locks and counters in the snapshot have the unknown format " + format);
         }
         isRevised = format == REVISED_FORMAT;
-        claims = PermitTable.decode(source, isRevised);
+        // Drop the old state first, so that the heap need not hold both.
+        claims = new PermitTable();
         counters = PersistentMap.empty();
+        maps = Maps.EMPTY;
+        leases = new LeaseTable(nanoTime);
+
+        claims = PermitTable.decode(source, isRevised);
         for (int left = source.readInt(); left > 0; left--) {
             counters = counters.with(source.readUTF(), source.readLong());
         }
         maps = Maps.read(source);
-        leases = isRevised ? LeaseTable.read(source, nanoTime) : new LeaseTable(nanoTime);
+        leases = isRevised ? LeaseTable.read(source, nanoTime) : leases;
     }
 }

@@ -1,14 +1,20 @@
 package io.raftkit.coordination;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
 import io.raftkit.spi.StateMachine;
+import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.testkit.contract.StateMachineContract;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Test;
 
 public class CoordinationStateContractTest extends StateMachineContract {
     private static final String[] NAMES = {"a", "b", "c"};
@@ -124,5 +130,27 @@ public class CoordinationStateContractTest extends StateMachineContract {
             case 3 -> Messages.queryMap(name);
             default -> Messages.queryValue(new Maps.Key(name, name));
         };
+    }
+
+    @Test
+    void restoreDropsTheOldStateBeforeItReadsTheNewOne() throws IOException {
+        StateMachine used = create();
+        RandomGenerator random = new SplittableRandom(1);
+        for (long index = 1; index <= 200; index++) {
+            used.apply(new ApplyContext(index, 1, index), anyCommand(random));
+        }
+        StateMachine fresh = create();
+        Bytes onlyFormat = captured(used).slice(0, 1);
+
+        assertThatIOException().isThrownBy(() -> used.restore(onlyFormat.asInputStream()));
+        assertThatIOException().isThrownBy(() -> fresh.restore(onlyFormat.asInputStream()));
+
+        assertThat(captured(used)).isEqualTo(captured(fresh));
+    }
+
+    private static Bytes captured(StateMachine machine) throws IOException {
+        ByteArrayOutputStream target = new ByteArrayOutputStream();
+        machine.capture().writeTo(target);
+        return Bytes.wrap(target.toByteArray());
     }
 }

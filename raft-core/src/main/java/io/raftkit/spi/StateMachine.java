@@ -99,7 +99,12 @@ public interface StateMachine extends TimerSource<Bytes> {
      */
     Capture capture();
 
-    /** Replaces the state by one written by {@link Capture#writeTo}. */
+    /**
+     * Replaces the state by one written by {@link Capture#writeTo}.
+     *
+     * <p>Drop all references to the old state before you read the new one. Otherwise a follower that receives a
+     * snapshot needs enough heap for both. If this method throws, the node does not use the partial state.
+     */
     void restore(InputStream source) throws IOException;
 
     /**

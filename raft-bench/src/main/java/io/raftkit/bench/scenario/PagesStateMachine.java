@@ -109,7 +109,7 @@ final class PagesStateMachine implements StateMachine {
 
     @Override
     public void restore(InputStream source) throws IOException {
-        List<ByteBuffer> restored = new ArrayList<>();
+        pages = new ArrayList<>(); // first, so that the memory need not hold both states
         byte[] bytes = new byte[PAGE_BYTES];
         for (int count = source.readNBytes(bytes, 0, PAGE_BYTES);
                 count > 0;
@@ -117,9 +117,8 @@ final class PagesStateMachine implements StateMachine {
             if (count < PAGE_BYTES) {
                 throw new IOException("the snapshot ends within a page");
             }
-            restored.add(ByteBuffer.allocateDirect(PAGE_BYTES).put(bytes).clear());
+            pages.add(ByteBuffer.allocateDirect(PAGE_BYTES).put(bytes).clear());
         }
-        pages = restored;
-        isWritable = new ArrayList<>(Collections.nCopies(restored.size(), true));
+        isWritable = new ArrayList<>(Collections.nCopies(pages.size(), true));
     }
 }

@@ -84,9 +84,10 @@ public final class KeyValueStore implements StateMachine {
 
     @Override
     public void restore(InputStream source) throws IOException {
-        HeapPairs restored = new HeapPairs(PersistentMap.empty());
-        PairFormat.read(new DataInputStream(new BufferedInputStream(source)), restored::put);
-        pairs = restored;
-        state = new State(restored);
+        // Drop the old state first, so that the heap need not hold both.
+        pairs = new HeapPairs(PersistentMap.empty());
+        state = new State(pairs);
+        PairFormat.read(new DataInputStream(new BufferedInputStream(source)), pairs::put);
+        state = new State(pairs); // reads the restored time and counters
     }
 }

@@ -1,6 +1,7 @@
 package io.raftkit.examples.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.model.Bytes;
@@ -9,6 +10,7 @@ import io.raftkit.spi.StateMachine.Capture;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -127,7 +129,7 @@ class KeyValueStoreTest {
     }
 
     @Test
-    void damagedSnapshotIsRefusedAndDoesNotChangeTheState() throws IOException {
+    void damagedSnapshotIsRefusedAndAnIntactOneIsRestoredAfterIt() throws IOException {
         set("a", "1");
         byte[] snapshot = written(store.capture());
         byte[] longer = Arrays.copyOf(snapshot, snapshot.length + 1);
@@ -143,6 +145,7 @@ class KeyValueStoreTest {
                 .isInstanceOf(IOException.class);
         assertThatThrownBy(() -> store.restore(new ByteArrayInputStream(newer)))
                 .hasMessageContaining("a newer version wrote it");
+        store.restore(new ByteArrayInputStream(snapshot));
         assertThat(get(store, "a")).contains(Bytes.utf8("1"));
     }
 
@@ -252,5 +255,15 @@ class KeyValueStoreTest {
             capture.writeTo(target);
         }
         return target.toByteArray();
+    }
+
+    @Test
+    void restoreDropsTheOldStateBeforeItReadsTheNewOne() throws IOException {
+        set("old", "1");
+
+        assertThatIOException().isThrownBy(() -> store.restore(InputStream.nullInputStream()));
+
+        assertThat(get(store, "old")).isEmpty();
+        assertThat(Bytes.wrap(written(store.capture())).toUtf8()).doesNotContain("old");
     }
 }
