@@ -83,4 +83,19 @@ class EmptyLeavesTest {
         assertThat(expected).isEqualTo(-2);
         map.verify();
     }
+
+    @Test
+    void aMethodReferenceInForEachGetsTheLeavesOfItsOwnCall() {
+        BTreeMap<Long, Long> other =
+                state.db().treeMap("other", Serializer.LONG, Serializer.LONG).create();
+        LongStream.range(1, COUNT).forEach(map::remove);
+        LongStream.range(1, 20).forEach(key -> other.put(key * 100, key));
+
+        other.forEach(map::put);
+        other.forEach((key, value) -> assertThat(map.lowerKey(key)).isEqualTo(key - 100));
+        map.verify();
+        other.forEach(map::remove);
+
+        assertThat(map).containsOnlyKeys(-1L, 0L, COUNT);
+    }
 }

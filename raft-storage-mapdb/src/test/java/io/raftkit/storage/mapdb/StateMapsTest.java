@@ -313,4 +313,25 @@ class StateMapsTest {
             }
         }
     }
+
+    @Test
+    void aMethodReferenceComparesValuesAsALambdaDoes() {
+        AsText<Boolean> flags = new AsText<>(String::valueOf, Boolean::valueOf);
+        try (MapDbState state = MapDbState.open(directory)) {
+            var other = state.map("other", Serializer.STRING, flags);
+            for (Map<String, Boolean> map : List.<Map<String, Boolean>>of(
+                    state.hashMap("hashed", Serializer.STRING, flags), state.map("sorted", Serializer.STRING, flags))) {
+                map.putAll(Map.of("changed", true, "same", false));
+                other.putAll(Map.of("changed", false, "same", false));
+
+                other.headMap("z").forEach(map::remove);
+                assertThat(map).containsOnlyKeys("changed");
+
+                other.compute("changed", map::remove);
+                other.computeIfPresent("changed", map::remove);
+                other.replaceAll(map::remove);
+                assertThat(map).containsOnlyKeys("changed");
+            }
+        }
+    }
 }

@@ -3,6 +3,7 @@ package io.raftkit.storage.mapdb.maps;
 import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentMap;
+import java.util.regex.Pattern;
 import org.mapdb.DataInput2;
 import org.mapdb.DataOutput2;
 import org.mapdb.Serializer;
@@ -20,6 +21,10 @@ import org.mapdb.Serializer;
  */
 class ComputedValues<V> implements Serializer<V> {
     private static final Set<String> OWN = Set.of(ComputedValues.class.getName());
+    /** The methods of {@link ConcurrentMap} that retry. The loop of {@code replaceAll} is in a lambda. */
+    private static final Pattern RETRYING =
+            Pattern.compile("merge|compute|computeIfPresent|replaceAll|lambda\\$replaceAll\\$.*");
+
     private static final Set<String> POLLS = Set.of("pollFirstEntry", "pollLastEntry");
 
     private final Serializer<V> values;
@@ -34,7 +39,9 @@ class ComputedValues<V> implements Serializer<V> {
     }
 
     private static boolean repeats(StackWalker.StackFrame caller) {
-        return caller.getClassName().equals(ConcurrentMap.class.getName()) || CallStack.isOfMapDb(caller, POLLS);
+        return caller.getClassName().equals(ConcurrentMap.class.getName())
+                ? RETRYING.matcher(caller.getMethodName()).matches()
+                : CallStack.isOfMapDb(caller, POLLS);
     }
 
     @Override
