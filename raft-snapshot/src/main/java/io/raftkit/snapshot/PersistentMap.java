@@ -5,9 +5,13 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.Spliterator;
+import java.util.Spliterators;
 import java.util.StringJoiner;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,10 +30,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Reads and changes take logarithmic time. Several threads may read a map.
  *
+ * <p>Do not store null values: {@link #without} cannot remove them. A result of a command or query must not contain
+ * this map, because {@code JsonCodec} cannot encode it.
+ *
  * @param <K> the keys, sorted by their natural order
  * @param <V> the values, which must not be modified either
  */
 public final class PersistentMap<K extends Comparable<? super K>, V> implements Iterable<Map.Entry<K, V>> {
+    // Add no bean getter such as isEmpty: an application's ObjectMapper would write it instead of the entries.
+
     private final MapNode<K, V> root;
 
     /** Whether this map is part of a {@code DeclaredStateMachine}'s state, or was derived from such a map. */
@@ -69,6 +78,26 @@ public final class PersistentMap<K extends Comparable<? super K>, V> implements 
         return value == null ? fallback : value;
     }
 
+    /** Whether the map has an entry for {@code key}. */
+    public boolean containsKey(K key) {
+        return root.leafOf(key).search(key) >= 0;
+    }
+
+    /**
+     * The entry with the lowest key. If the map may be empty, use {@code stream().findFirst()}.
+     *
+     * @throws NoSuchElementException if the map is empty
+     */
+    public Map.Entry<K, V> first() {
+        // No Optional: in Kotlin, this method hides Iterable.first(), which existing programs call.
+        return iterator().next();
+    }
+
+    /** The entries, sorted by key. The stream visits only as many as it needs. */
+    public Stream<Map.Entry<K, V>> stream() {
+        return StreamSupport.stream(Spliterators.spliterator(iterator(), size(), Spliterator.ORDERED), false);
+    }
+
     /** The entries from {@code first} on, sorted by key. Finds the first one without visiting those before it. */
     public Iterable<Map.Entry<K, V>> from(K first) {
         return () -> new InOrder<>(root, first);
@@ -79,7 +108,7 @@ public final class PersistentMap<K extends Comparable<? super K>, V> implements 
         return new PersistentMap<>(root.with(key, value).asRoot(), isDeclared);
     }
 
-    /** Returns a map without {@code key}, or this map if it does not contain the key. */
+    /** Returns a map without {@code key}, or this map if the key is absent or its value is null. */
     public PersistentMap<K, V> without(K key) {
         return get(key) == null ? this : new PersistentMap<>(root.without(key).asRoot(), isDeclared);
     }

@@ -96,4 +96,23 @@ class PersistentMapTest {
         map.forEach(entries::add);
         return entries;
     }
+
+    @Test
+    void firstAndStreamFollowTheOrderOfKeys() {
+        PersistentMap<String, Integer> map = EMPTY.with("b", 2).with("c", 3).with("a", 1);
+
+        assertThat(map.first()).isEqualTo(Map.entry("a", 1));
+        assertThat(map.stream().map(Map.Entry::getValue)).containsExactly(1, 2, 3);
+        assertThat(EMPTY.stream()).isEmpty();
+        assertThatThrownBy(EMPTY::first).isInstanceOf(NoSuchElementException.class);
+    }
+
+    @Test
+    @SuppressWarnings("NullAway") // as in an application without nullness checks
+    void aKeyIsContainedUntilItIsRemovedWhichANullValuePrevents() {
+        assertThat(EMPTY.with("a", 1).containsKey("a")).isTrue();
+        assertThat(EMPTY.with("a", 1).containsKey("b")).isFalse();
+        assertThat(EMPTY.with("a", 1).without("a").containsKey("a")).isFalse();
+        assertThat(EMPTY.with("a", null).without("a").containsKey("a")).isTrue();
+    }
 }

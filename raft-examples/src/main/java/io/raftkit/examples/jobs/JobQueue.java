@@ -22,8 +22,6 @@ import io.raftkit.typed.DeclaredStateMachine;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 
 /** Hands out jobs with a deadline, and puts a message into its outbox when one is finished or overdue. */
 public class JobQueue extends DeclaredStateMachine<Command, Query, Answer, JobQueue.State> {
@@ -99,7 +97,7 @@ public class JobQueue extends DeclaredStateMachine<Command, Query, Answer, JobQu
         if (state().waiting().size() == 0) {
             return new Ignored();
         }
-        Map.Entry<Long, String> oldest = state().waiting().iterator().next();
+        Map.Entry<Long, String> oldest = state().waiting().first();
         Ticket ticket = new Ticket(id, oldest.getValue(), deadline);
         setState(state().begin(oldest.getKey(), ticket));
         return ticket;
@@ -107,7 +105,7 @@ public class JobQueue extends DeclaredStateMachine<Command, Query, Answer, JobQu
 
     @Override
     public Optional<TimedCommand<Command>> nextTimer() {
-        Optional<Deadline> earliest = entries(state().deadlines()).findFirst().map(Map.Entry::getKey);
+        Optional<Deadline> earliest = state().deadlines().stream().findFirst().map(Map.Entry::getKey);
         return earliest.map(next -> new TimedCommand<>(next.at(), new Expire(next.ticket())));
     }
 
@@ -140,7 +138,7 @@ public class JobQueue extends DeclaredStateMachine<Command, Query, Answer, JobQu
     public Answer query(Query query) {
         return query == Query.REPORT
                 ? report(state())
-                : new Outbox(entries(state().outbox())
+                : new Outbox(state().outbox().stream()
                         .limit(MESSAGES_AT_ONCE)
                         .map(message -> new Message(message.getKey(), message.getValue()))
                         .toList());
@@ -158,9 +156,5 @@ public class JobQueue extends DeclaredStateMachine<Command, Query, Answer, JobQu
         state.waiting().forEach(job -> counts.merge(job.getValue(), 1, Integer::sum));
         state.running().forEach(ticket -> counts.merge(ticket.getValue().job(), 1, Integer::sum));
         return new Report(counts);
-    }
-
-    private static <T> Stream<T> entries(Iterable<T> map) {
-        return StreamSupport.stream(map.spliterator(), false);
     }
 }
