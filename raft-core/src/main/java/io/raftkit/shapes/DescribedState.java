@@ -15,6 +15,9 @@ public interface DescribedState extends Described {
          * @param throttle receives the progress in bytes, and may sleep
          */
         long hash(IntConsumer throttle) throws IOException;
+
+        /** Whether {@code capture} is known to write exactly the same bytes. False if a wrapper has replaced it. */
+        boolean isWrittenBy(StateMachine.Capture capture);
     }
 
     /** The current state, which is immutable. */

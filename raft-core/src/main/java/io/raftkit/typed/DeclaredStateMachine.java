@@ -4,9 +4,9 @@ import io.raftkit.shapes.Described;
 import io.raftkit.shapes.SnapshotScope;
 import io.raftkit.spi.StateMachine.Capture;
 import io.raftkit.typed.state.StateType;
+import io.raftkit.typed.state.StateType.Captured;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
@@ -14,7 +14,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link TypedStateMachine} whose state is one immutable value, and which needs no code for snapshots.
@@ -92,7 +91,10 @@ public abstract class DeclaredStateMachine<C, Q, R, S> implements TypedStateMach
         return declared instanceof TypeVariable && isEvident ? initial.getClass() : declared;
     }
 
-    /** The current state. Its collections are unmodifiable, so a query may return any part of it. */
+    /**
+     * The current state. Its collections are unmodifiable, so a result may contain them. {@link JsonCodec} cannot
+     * encode a {@code PersistentMap}, however: copy the entries that a result needs into a {@code List} or {@code Map}.
+     */
     protected S state() {
         return type.current();
     }
@@ -133,14 +135,7 @@ public abstract class DeclaredStateMachine<C, Q, R, S> implements TypedStateMach
         }
         // The field is null in a proxy, for which no constructor has run. Get the type from the target's capture.
         try (Capture capture = declared.capture()) {
-            return capture instanceof Captured<?> own ? Optional.of(own.type) : Optional.empty();
-        }
-    }
-
-    record Captured<S>(StateType<S> type, S state, @Nullable SnapshotScope scope) implements Capture {
-        @Override
-        public void writeTo(OutputStream target) throws IOException {
-            type.write(state, target, scope);
+            return capture instanceof Captured<?> own ? Optional.of(own.type()) : Optional.empty();
         }
     }
 }

@@ -7,8 +7,10 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,6 +81,10 @@ public record StateDigest(Kind kind, int parts, long size, long sum) {
         /** How many leading bytes are searched for those signatures, which may follow an application's header. */
         private static final int HEADER_BYTES = 16;
 
+        /** The summand of each unsigned byte. */
+        private static final long[] MIXED =
+                LongStream.range(0, 256).map(each -> mix((byte) each)).toArray();
+
         private long start;
         private long size;
         private long sum;
@@ -114,6 +120,24 @@ public record StateDigest(Kind kind, int parts, long size, long sum) {
             }
             sum += mix((byte) value);
             findExponent((byte) value);
+        }
+
+        @Override
+        public void write(byte[] bytes, int from, int length) {
+            int end = Objects.checkFromIndexSize(from, length, bytes.length) + length;
+            int at = from;
+            while (at < end && size - start < HEADER_BYTES) {
+                write(bytes[at++]);
+            }
+            size += end - at;
+            long added = 0;
+            for (; at < end; at++) {
+                added += MIXED[bytes[at] & 0xff];
+                if (matched > 0 || at + 1 == end || bytes[at + 1] == '.') { // a match begins only before a point
+                    findExponent(bytes[at]);
+                }
+            }
+            sum += added;
         }
 
         private void findExponent(byte next) {

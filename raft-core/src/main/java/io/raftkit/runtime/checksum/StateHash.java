@@ -10,8 +10,10 @@ import java.nio.ByteBuffer;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -39,8 +41,14 @@ public record StateHash(long index, long strict, StateDigest unordered, long jso
     public static final class Builder {
         private static final int BYTES_BETWEEN_PAUSES = 1 << 16;
 
-        private final MessageDigest strict = sha256();
-        private final MessageDigest json = sha256();
+        /** The hash of the bytes of several captures in a row. */
+        private static final class Concatenation {
+            MessageDigest digest = sha256();
+            boolean isEmpty = true;
+        }
+
+        private final Concatenation strict = new Concatenation();
+        private final Concatenation json = new Concatenation();
         private final List<Long> values = new ArrayList<>();
         private final List<Long> undeclared = new ArrayList<>();
         private final StateDigest.ByteSum unordered = new StateDigest.ByteSum();
@@ -55,24 +63,64 @@ public record StateHash(long index, long strict, StateDigest unordered, long jso
             this.throttle = throttle;
         }
 
+        /**
+         * Has the effect of {@link #add} for each capture, and then {@link #addDeclared} for each state. Writes a state
+         * only once if its capture is exactly that state.
+         */
+        public void addAll(List<Capture> captures, List<DescribedState.Value> declared) throws IOException {
+            Queue<DescribedState.Value> left = new ArrayDeque<>(declared);
+            for (Capture capture : captures) {
+                if (!left.isEmpty() && left.element().isWrittenBy(capture)) {
+                    addValue(left.remove(), addPart(capture, strict, json));
+                } else {
+                    add(capture);
+                }
+            }
+            for (DescribedState.Value state : left) {
+                addDeclared(state);
+            }
+        }
+
         /** Adds the capture of one state machine. */
-        public void add(Capture capture) throws IOException {
-            parts++;
-            unordered.beginPart();
-            undeclared.add(write(capture, new DigestOutputStream(unordered, strict)));
-            hasEmptyPart |= unordered.isPartEmpty();
+        void add(Capture capture) throws IOException {
+            addPart(capture, strict);
         }
 
         /** Adds a declared state, after all captures. A capture to which a wrapper has added bytes still counts. */
-        public void addDeclared(DescribedState.Value state) throws IOException {
-            Long asCapture = write(state, new DigestOutputStream(OutputStream.nullOutputStream(), json));
-            undeclared.remove(asCapture);
+        void addDeclared(DescribedState.Value state) throws IOException {
+            addValue(state, write(state, OutputStream.nullOutputStream(), json));
+        }
+
+        private long addPart(Capture capture, Concatenation... totals) throws IOException {
+            parts++;
+            unordered.beginPart();
+            long hash = write(capture, unordered, totals);
+            undeclared.add(hash);
+            hasEmptyPart |= unordered.isPartEmpty();
+            return hash;
+        }
+
+        private void addValue(DescribedState.Value state, long hashOfJson) throws IOException {
+            undeclared.remove(Long.valueOf(hashOfJson));
             values.add(state.hash(throttle));
         }
 
-        /** Writes a capture to {@code next}, and returns its hash. */
-        private long write(Capture capture, OutputStream next) throws IOException {
+        /**
+         * Writes a capture to {@code sink}, appends it to {@code totals}, and returns its own hash. An empty total
+         * takes a copy of the capture's digest instead of hashing the same bytes again.
+         */
+        private long write(Capture capture, OutputStream sink, Concatenation... totals) throws IOException {
             MessageDigest digest = sha256();
+            OutputStream next = sink;
+            List<Concatenation> copying = new ArrayList<>();
+            for (Concatenation total : totals) {
+                if (total.isEmpty && digest instanceof Cloneable) {
+                    copying.add(total);
+                } else {
+                    next = new DigestOutputStream(next, total.digest);
+                }
+                total.isEmpty = false;
+            }
             OutputStream throttled = new DigestOutputStream(next, digest) {
                 @Override
                 public void write(byte[] bytes, int from, int length) throws IOException {
@@ -83,6 +131,7 @@ public record StateHash(long index, long strict, StateDigest unordered, long jso
             try (OutputStream target = new BufferedOutputStream(throttled, BYTES_BETWEEN_PAUSES)) {
                 capture.writeTo(target);
             }
+            copying.forEach(total -> total.digest = copy(digest));
             return shorten(digest);
         }
 
@@ -90,9 +139,9 @@ public record StateHash(long index, long strict, StateDigest unordered, long jso
         public StateHash build(long index, int schemas) {
             return new StateHash(
                     index,
-                    hasEmptyPart ? NONE : shorten(strict),
+                    hasEmptyPart ? NONE : shorten(strict.digest),
                     unordered.digest(parts + schemas),
-                    values.isEmpty() ? NONE : shorten(json),
+                    values.isEmpty() ? NONE : shorten(json.digest),
                     values.isEmpty() ? NONE : combine(values),
                     hasEmptyPart ? NONE : combine(List.of(combine(values), combine(undeclared))),
                     unordered.isCompressed() ? 0 : Runtime.version().feature());
@@ -108,6 +157,14 @@ public record StateHash(long index, long strict, StateDigest unordered, long jso
 
         private static long shorten(MessageDigest digest) {
             return ByteBuffer.wrap(digest.digest()).getLong() | 1;
+        }
+
+        private static MessageDigest copy(MessageDigest digest) {
+            try {
+                return (MessageDigest) digest.clone();
+            } catch (CloneNotSupportedException e) {
+                throw new IllegalStateException("a Cloneable digest cannot be cloned", e);
+            }
         }
 
         private static MessageDigest sha256() {

@@ -191,9 +191,11 @@ public final class StateHasher {
         long restoresBefore = restores;
         long begunAt = loops.apply().nanoTime();
         List<Capture> open = new ArrayList<>();
-        Optional<List<DescribedState.Value>> declared = attempt(() -> capture(open));
+        SnapshotScope scope = schemas.ownScope();
+        Optional<List<DescribedState.Value>> declared = attempt(() -> scope.run(() -> capture(open)));
         loops.snapshot().execute(() -> {
-            Optional<StateHash> result = declared.flatMap(exact -> attempt(() -> write(open, exact, index)));
+            Optional<StateHash> result =
+                    declared.flatMap(exact -> attempt(() -> scope.run(() -> write(open, exact, index))));
             open.forEach(this::close);
             loops.apply().execute(lifecycle.guard(() -> {
                 isHashing = false;
@@ -209,8 +211,7 @@ public final class StateHasher {
      * {@link DescribedState}.
      */
     private List<DescribedState.Value> capture(List<Capture> open) {
-        SnapshotScope scope = schemas.ownScope();
-        application.parts().forEach(part -> open.add(scope.capture(part)));
+        application.parts().forEach(part -> open.add(part.capture()));
         return schemas.declaredStates().stream()
                 .map(DescribedState::captureExactly)
                 .toList();
@@ -224,12 +225,7 @@ public final class StateHasher {
             throttle.acquire(bytes);
             throttle.pause(settings.limits().reserveSnapshotBytes(bytes));
         });
-        for (Capture capture : captures) {
-            hash.add(capture);
-        }
-        for (DescribedState.Value value : declared) {
-            hash.addDeclared(value);
-        }
+        hash.addAll(captures, declared);
         return hash.build(index, schemas.hashOfStates());
     }
 

@@ -5,6 +5,7 @@ import io.raftkit.shapes.Change;
 import io.raftkit.shapes.DescribedState;
 import io.raftkit.shapes.Schema;
 import io.raftkit.shapes.SnapshotScope;
+import io.raftkit.spi.StateMachine.Capture;
 import io.raftkit.typed.json.StateRules;
 import java.io.IOException;
 import java.io.InputStream;
@@ -83,7 +84,26 @@ public final class StateType<S> implements DescribedState {
             public long hash(IntConsumer throttle) throws IOException {
                 return new ValueHash(throttle).of(adapter, state);
             }
+
+            @Override
+            @SuppressWarnings("ReferenceEquality") // equals would visit the whole state, and ignore the order of maps
+            public boolean isWrittenBy(Capture capture) {
+                return capture instanceof Captured<?> other
+                        && other.type == StateType.this
+                        && other.state == state
+                        && (other.scope == null
+                                || shape.equals(other.scope.recorded().get(other.type)));
+            }
         };
+    }
+
+    /** The capture of a state for a snapshot, which omits the fields that are not active in {@code scope}. */
+    public record Captured<T>(
+            StateType<T> type, T state, @Nullable SnapshotScope scope) implements Capture {
+        @Override
+        public void writeTo(OutputStream target) throws IOException {
+            type.write(state, target, scope);
+        }
     }
 
     public void setCurrent(S frozen) {

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.shapes.DescribedState;
+import io.raftkit.shapes.SnapshotScope;
+import io.raftkit.spi.StateMachine.Capture;
 import io.raftkit.typed.state.StateType;
+import io.raftkit.typed.state.StateType.Captured;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -14,7 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -184,5 +189,77 @@ class StateHashTest {
         value(chain).hash(progress::add);
 
         assertThat(progress).containsExactly(65_536, 65_536);
+    }
+
+    /** The parts are declared states (d), wrapped ones (w), other captures (o), and some that equal a state (=). */
+    @ParameterizedTest
+    @CsvSource({"d, 1", "do, 1", "od, 1", "dod, 2", "w, 0", "dw, 1", "wd, 0", "=od, 1"})
+    void aCaptureThatIsExactlyTheDeclaredStateIsWrittenOnceWithTheSameHashes(String parts, int shared)
+            throws IOException {
+        String firstJson = "{\"by\":\"0\"}";
+        List<Capture> captures = new ArrayList<>();
+        List<DescribedState.Value> declared = new ArrayList<>();
+        for (char part : parts.toCharArray()) {
+            if (part == 'o' || part == '=') {
+                captures.add(Bytes.utf8(part == 'o' ? "locks" : firstJson)::writeTo);
+                continue;
+            }
+            StateType<Taken> type = new StateType<>(Taken.class, new Taken("" + declared.size()));
+            Capture own = new Captured<>(type, type.current(), new SnapshotScope(1, 1, Map.of(type, type.shape())));
+            declared.add(type.captureExactly());
+            captures.add(
+                    part == 'd'
+                            ? own
+                            : target -> {
+                                target.write('w');
+                                own.writeTo(target);
+                            });
+        }
+        AtomicInteger savedBytes = new AtomicInteger();
+        StateHash.Builder separately = new StateHash.Builder(savedBytes::addAndGet);
+        for (Capture capture : captures) {
+            separately.add(capture);
+        }
+        for (DescribedState.Value state : declared) {
+            separately.addDeclared(state);
+        }
+        StateHash.Builder together = new StateHash.Builder(bytes -> savedBytes.addAndGet(-bytes));
+
+        together.addAll(captures, declared);
+
+        assertThat(together.build(7, 0)).isEqualTo(separately.build(7, 0));
+        assertThat(savedBytes).hasValue(shared * firstJson.length());
+    }
+
+    @Test
+    void aCaptureOfAnotherValueOrForAnotherSchemaIsNotTheDeclaredState() {
+        StateType<Taken> type = new StateType<>(Taken.class, new Taken("ann"));
+        DescribedState.Value state = type.captureExactly();
+
+        assertThat(state.isWrittenBy(new Captured<>(type, new Taken("bob"), null)))
+                .isFalse();
+        assertThat(state.isWrittenBy(new Captured<>(type, type.current(), new SnapshotScope(1, 2, Map.of()))))
+                .isFalse();
+    }
+
+    @Test
+    void blocksHaveTheSameDigestAsSingleBytes() {
+        byte[] alphabet = {'1', '1', '1', '.', 'E', '-', 'x', (byte) 0x9c};
+        Random random = new Random(1);
+        for (int round = 0; round < 2_000; round++) {
+            StateDigest.ByteSum single = new StateDigest.ByteSum();
+            byte[] bytes = new byte[200];
+            for (int i = 0; i < bytes.length; i++) {
+                bytes[i] = alphabet[random.nextInt(alphabet.length)];
+                single.write(bytes[i]);
+            }
+            StateDigest.ByteSum blocks = new StateDigest.ByteSum();
+            int block = 1 + round % 30;
+            for (int from = 0; from < bytes.length; from += block) {
+                blocks.write(bytes, from, Math.min(block, bytes.length - from));
+            }
+
+            assertThat(blocks.digest(1)).isEqualTo(single.digest(1));
+        }
     }
 }
