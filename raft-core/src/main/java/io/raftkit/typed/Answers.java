@@ -3,6 +3,8 @@ package io.raftkit.typed;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.ResultLostException;
 import io.raftkit.model.Bytes;
+import io.raftkit.session.LostResults;
+import io.raftkit.typed.json.MappedCodec;
 
 /** The answers of a typed state machine as bytes: a status, then the result or the reason for a refusal. */
 final class Answers {
@@ -19,6 +21,19 @@ final class Answers {
 
     static Bytes done(Bytes result) {
         return answer(DONE, result);
+    }
+
+    /** Encodes the result of a command or query. */
+    static <T> Bytes encode(Codec<T> codec, T result) {
+        try {
+            return codec.encode(result);
+        } catch (RuntimeException | StackOverflowError e) {
+            // An application may return null, or let its own codec throw, on purpose.
+            if (result != null && (codec instanceof JsonCodec || codec instanceof MappedCodec)) {
+                LostResults.report(e);
+            }
+            throw e;
+        }
     }
 
     static Bytes refused(String reason) {

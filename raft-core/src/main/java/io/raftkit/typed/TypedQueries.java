@@ -51,6 +51,6 @@ final class TypedQueries<Q, A> {
 
     private Bytes encode(A answer) {
         return Answers.done(commands.exclusively(
-                by.codecs().answers(), () -> by.codecs().answers().encode(answer)));
+                by.codecs().answers(), () -> Answers.encode(by.codecs().answers(), answer)));
     }
 }

@@ -235,10 +235,13 @@ final class TypeAnalysis {
     }
 
     private static IllegalArgumentException opaque(Shape shape, String place) {
+        String name = shape.raw().getName();
+        String remedy = name.equals("io.raftkit.snapshot.PersistentMap")
+                ? "Only a declared state can contain it: copy its entries into a List or Map"
+                : "Make it a record, or give it getters and a @JsonCreator";
         return new Unreadable(
                 place,
-                "involves a class that Jackson cannot both serialize and construct: "
-                        + shape.raw().getName() + ". Make it a" + " record, or give it getters and a @JsonCreator",
+                "involves a class that Jackson cannot both serialize and construct: " + name + ". " + remedy,
                 null);
     }
 

@@ -39,7 +39,7 @@ record Layer(String packages, List<Layer> mayUse) {
     static final Layer CODEC = layer("codec..", MODEL, ERROR, CONSENSUS, SPI);
     static final Layer API = layer(
             "", DEPLOYMENT, MODEL, ERROR, CONSENSUS, SPI, MACHINES, SESSION, RUNTIME, HOST, RECOVERY, MEMORY, CODEC);
-    static final Layer TYPED = layer("typed..", MODEL, ERROR, SPI, SHAPES, API, LIBRARIES);
+    static final Layer TYPED = layer("typed..", MODEL, ERROR, SPI, SHAPES, SESSION, API, LIBRARIES);
     static final Layer NETTY = layer("transport.netty..", MODEL, ERROR, CONSENSUS, SPI, CODEC, LIBRARIES);
     static final Layer CLIENT =
             layer("client..", BACKUP, DEPLOYMENT, MODEL, ERROR, SPI, MACHINES, SESSION, RUNTIME, API, CODEC, NETTY);

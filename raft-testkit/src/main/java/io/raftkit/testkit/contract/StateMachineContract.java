@@ -32,7 +32,8 @@ import org.junit.jupiter.api.Test;
  *
  * <p>The contract checks that two instances give the same results, events and state, and that checks, queries and
  * captures change nothing. A capture must keep its state while later commands are applied, and a restored instance must
- * continue like the original. A full disk or a damaged snapshot must cause an error.
+ * continue like the original. A full disk or a damaged snapshot must cause an error. If results use
+ * {@code JsonCodec}, it must be able to encode each one that is not null.
  */
 public abstract class StateMachineContract extends RunnerCheck {
     private static final Guarantee DETERMINISTIC =

@@ -2,6 +2,7 @@ package io.raftkit.testkit.contract;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.model.TimedCommand;
+import io.raftkit.session.LostResults;
 import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateMachine;
 import java.io.ByteArrayInputStream;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Supplier;
 
 /** A state machine under test. Keeps a copy of every result, to detect results that change afterwards. */
 final class StateMachineUnderTest {
@@ -22,6 +24,8 @@ final class StateMachineUnderTest {
             new Guarantee("comparedPart returns the same for the same command and result on every server");
     static final Guarantee WRITES = new Guarantee("a capture can be written");
     static final Guarantee RESTORES = new Guarantee("restore recreates the captured state");
+
+    private static final Guarantee ENCODES = new Guarantee("JsonCodec can encode every result that is not null");
 
     private final StateMachine machine;
     private final List<Given> given = new ArrayList<>();
@@ -40,7 +44,8 @@ final class StateMachineUnderTest {
             Bytes command = entry.commandFor(machine);
             try {
                 List<Bytes> events = new ArrayList<>();
-                Bytes result = entry.applyTo(machine, event -> events.add(watched(command, event)));
+                Bytes result =
+                        encoded(command, () -> entry.applyTo(machine, event -> events.add(watched(command, event))));
                 results.add(withEvents(watched(command, result), events));
                 comparedParts.add(comparedPart(command, result));
             } catch (RuntimeException e) {
@@ -51,6 +56,14 @@ final class StateMachineUnderTest {
             }
         }
         return results;
+    }
+
+    private static Bytes encoded(Bytes asked, Supplier<Bytes> call) {
+        return LostResults.watch(
+                cause -> {
+                    throw ENCODES.violated("The result of " + Guarantee.shown(asked) + " is lost", cause);
+                },
+                call);
     }
 
     private Bytes comparedPart(Bytes command, Bytes result) {
@@ -99,7 +112,8 @@ final class StateMachineUnderTest {
         List<Bytes> answers = new ArrayList<>();
         for (Bytes query : queries) {
             try (QueryCapture<Bytes> capture = machine.captureQuery(query).orElse(null)) {
-                answers.add(watched(query, capture == null ? machine.query(query) : capture.answer()));
+                Bytes answer = encoded(query, () -> capture == null ? machine.query(query) : capture.answer());
+                answers.add(watched(query, answer));
             } catch (RuntimeException e) {
                 answers.add(Bytes.utf8("throws " + e.getClass().getName()));
             }

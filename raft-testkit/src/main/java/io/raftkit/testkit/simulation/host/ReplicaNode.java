@@ -126,6 +126,11 @@ final class ReplicaNode implements NodeListener {
             }
 
             @Override
+            public void resultLost(Throwable cause) {
+                group().observers().resultLost(cause);
+            }
+
+            @Override
             public void stateCommitted(NodeView placeholder, long index) {
                 deployment.hostCounters().stateCommits++;
                 group().observers().stateCommitted(replica().view(), index);

@@ -3,6 +3,7 @@ package io.raftkit.testkit.simulation.observation;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Risk;
 import io.raftkit.model.TimedCommand;
+import io.raftkit.session.LostResults;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.RiskSource;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -90,7 +92,7 @@ public class ObservedStateMachine implements StateMachine, StateRows, RiskSource
 
     @Override
     public Bytes apply(ApplyContext context, Bytes command) {
-        Bytes result = machine.apply(context, content(command));
+        Bytes result = encoded(() -> machine.apply(context, content(command)));
         long previousIndex = lastIndex;
         lastIndex = context.index();
         position++;
@@ -117,13 +119,27 @@ public class ObservedStateMachine implements StateMachine, StateRows, RiskSource
 
     @Override
     public Bytes query(Bytes query) {
-        return numbered(position, machine.query(query));
+        return numbered(position, encoded(() -> machine.query(query)));
     }
 
     @Override
     public Optional<QueryCapture<Bytes>> captureQuery(Bytes query) {
         long captured = position;
-        return machine.captureQuery(query).map(capture -> capture.map(answer -> numbered(captured, answer)));
+        return machine.captureQuery(query).map(capture -> new QueryCapture<Bytes>() {
+            @Override
+            public Bytes answer() {
+                return numbered(captured, encoded(capture::answer));
+            }
+
+            @Override
+            public void close() {
+                capture.close();
+            }
+        });
+    }
+
+    private Bytes encoded(Supplier<Bytes> call) {
+        return LostResults.watch(observer::resultLost, call);
     }
 
     @Override

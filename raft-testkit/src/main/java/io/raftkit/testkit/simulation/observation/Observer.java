@@ -36,6 +36,9 @@ public interface Observer {
     /** The node applied a command. */
     default void applied(NodeView node, AppliedCommand applied) {}
 
+    /** {@code JsonCodec} could not encode the non-null result of a command or query. */
+    default void resultLost(Throwable cause) {}
+
     /**
      * The node restored a snapshot or reopened its state on disk. {@code index} and {@code digest} are those of the
      * last {@link AppliedCommand} in that state.

@@ -134,6 +134,11 @@ public final class Observers implements Observer {
     }
 
     @Override
+    public void resultLost(Throwable cause) {
+        report(new Violation("No Lost Result", "JsonCodec cannot encode a result: " + cause));
+    }
+
+    @Override
     public void restored(NodeView node, long index, long digest) {
         notifyEach("restored", observer -> observer.restored(node, index, digest));
     }
