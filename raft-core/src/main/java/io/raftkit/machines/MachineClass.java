@@ -1,15 +1,19 @@
 package io.raftkit.machines;
 
+import io.raftkit.model.Bytes;
+import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.TimerSource;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -18,8 +22,13 @@ import java.util.stream.Stream;
  * reflection cannot tell, as for a JDK proxy, a method is in neither {@code inherited} nor {@code overridden}.
  *
  * @param optional the names of the default methods in its state machine interfaces, typed or not
+ * @param hasOwnApply whether the application, and not RaftKit, implements its {@code apply}
  */
-record MachineClass(Set<String> optional, Set<String> inherited, Set<String> overridden) {
+record MachineClass(Set<String> optional, Set<String> inherited, Set<String> overridden, boolean hasOwnApply) {
+    /** RaftKit's wrappers, which pass the same bytes to the inner {@code check} and {@code apply}. */
+    private static final Pattern SHIPPED_WRAPPERS =
+            Pattern.compile("io\\.raftkit\\.(StateMachines|spi\\.ForwardingStateMachine|testkit\\..*)");
+
     private static final Set<String> PACKAGES = Set.of("io.raftkit.spi", "io.raftkit.typed");
 
     private static final ClassValue<MachineClass> CACHE = new ClassValue<>() {
@@ -43,9 +52,15 @@ record MachineClass(Set<String> optional, Set<String> inherited, Set<String> ove
             Set<String> inherited = defaultsAmong(Stream.of(type.getMethods()));
             Set<String> overridden = new HashSet<>(optional);
             overridden.removeAll(inherited);
-            return new MachineClass(optional, inherited, Proxy.isProxyClass(type) ? Set.of() : overridden);
+            Class<?>[] parameters = {StateMachine.ApplyContext.class, Bytes.class};
+            boolean hasOwnApply = Stream.of(type.getMethods())
+                    .filter(method ->
+                            method.getName().equals("apply") && Arrays.equals(method.getParameterTypes(), parameters))
+                    .map(method -> method.getDeclaringClass().getName())
+                    .noneMatch(SHIPPED_WRAPPERS.asMatchPredicate());
+            return new MachineClass(optional, inherited, Proxy.isProxyClass(type) ? Set.of() : overridden, hasOwnApply);
         } catch (NoClassDefFoundError e) { // a signature names an optional library that is absent
-            return new MachineClass(optional, Set.of(), Set.of());
+            return new MachineClass(optional, Set.of(), Set.of(), true);
         }
     }
 

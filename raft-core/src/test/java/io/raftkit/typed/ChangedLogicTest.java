@@ -175,6 +175,41 @@ class ChangedLogicTest extends DepositVersions {
         assertAllHave(7);
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void standaloneVersionSkipsTheDecodingOnlyBehindAWrapperWithItsOwnApply(boolean translates, boolean isNamed) {
+        UnaryOperator<StateMachine> outer = machine ->
+                isNamed ? StateMachines.of("bank", machine).and("other", translating(TIP.machine()), 1) : machine;
+        wrapper = outer;
+        beginAlone();
+        Codec<String> signed = Codec.of(Bytes::utf8, bytes -> {
+            if (!bytes.toUtf8().startsWith("+")) {
+                throw new IllegalArgumentException("no sign");
+            }
+            return bytes.toUtf8();
+        });
+        wrapper = machine -> outer.apply(translates ? translating(machine) : new ForwardingStateMachine(machine) {});
+
+        RaftNode node = restart("n1", new Version<>(Ledger.protocol(signed), Long::parseLong), 2);
+
+        if (translates) {
+            awaitVersion(2);
+            assertAllHave(10);
+        } else {
+            assertThat(node.failure().orElseThrow()).hasMessageContaining("no sign");
+        }
+    }
+
+    private static StateMachine translating(StateMachine machine) {
+        return new ForwardingStateMachine(machine) {
+            @Override
+            public Bytes apply(ApplyContext context, Bytes command) {
+                return super.apply(
+                        context, context.applicationVersion() >= 2 ? command : Bytes.utf8("+" + command.toUtf8()));
+            }
+        };
+    }
+
     @Test
     void sameVersionReplaysAndDeletesTheCheckpoint() {
         beginAlone();
