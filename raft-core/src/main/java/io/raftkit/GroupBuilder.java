@@ -51,6 +51,7 @@ public final class GroupBuilder {
     private boolean hasStoresOfSetup;
 
     private boolean isOfSetup;
+    private @Nullable Boolean localCheckpoint;
 
     GroupBuilder(RaftHost host, HostSettings settings, GroupId group) {
         this.host = host;
@@ -234,6 +235,16 @@ public final class GroupBuilder {
         return this;
     }
 
+    /**
+     * Whether a clean stop saves the state, unencrypted, in the host's directory if the group's snapshot store is not a
+     * {@link io.raftkit.spi.CheckpointStore}. Until this is set, such a group saves no checkpoint, and reports a
+     * {@code SETUP} risk.
+     */
+    public GroupBuilder localCheckpoint(boolean value) {
+        localCheckpoint = value;
+        return this;
+    }
+
     /** See {@link RaftNodeBuilder#outvoteReplicas}. */
     public GroupBuilder outvoteReplicas(boolean value) {
         node.outvoteReplicas(value);
@@ -316,7 +327,17 @@ public final class GroupBuilder {
         if (stateMachine == null) {
             throw new IllegalStateException("group " + group + " needs stateMachine(..): set it before start()");
         }
-        return new GroupPlan(group, members, stateMachine, log, snapshots, this::assemble, null, onRemoval, isOfSetup);
+        return new GroupPlan(
+                group,
+                members,
+                stateMachine,
+                log,
+                snapshots,
+                this::assemble,
+                null,
+                onRemoval,
+                isOfSetup,
+                localCheckpoint);
     }
 
     private NodeRuntime assemble(FirstMembers first, ReplicaPorts ports) {

@@ -103,7 +103,7 @@ public final class RaftHostBuilder {
     /**
      * Opens the snapshot store of a replica; default one in the {@link #directory}, or without that, in memory. Give
      * each {@link Incarnation} of a replica a store of its own. The host does not delete these stores. Unless a store
-     * is a {@link io.raftkit.spi.CheckpointStore}, a clean stop still saves the state in the host's directory.
+     * is a {@link io.raftkit.spi.CheckpointStore}, also set {@link GroupBuilder#localCheckpoint}.
      */
     public RaftHostBuilder snapshots(BiFunction<GroupId, Incarnation, SnapshotStore> value) {
         snapshots = value;

@@ -13,11 +13,17 @@ import io.raftkit.model.GroupId;
 import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
 import io.raftkit.spi.StateMachine;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The caller of {@code close} holds the lock that {@code capture} needs. A wait for it would lose the checkpoint. */
 @Tag("full")
@@ -25,6 +31,7 @@ class LockedCloseIT {
     private static final NodeId N1 = NodeId.of("n1");
 
     private final MemorySnapshotStore store = new MemorySnapshotStore();
+    private volatile boolean isStopping;
 
     private RaftNode start(StateMachine machine) {
         RaftNode node = RaftNode.builder()
@@ -90,6 +97,25 @@ class LockedCloseIT {
 
     @Test
     void enclosingServiceClosesItsHostInASynchronizedMethod() {
+        assertLockedHostSavesAll(Duration.ofSeconds(15), this::takeLock, this::takeLock);
+    }
+
+    /** Each write waits for all others, so none is saved if they run one by one. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void slowWritesRunInParallelAlthoughTheServiceIsLocked(boolean doesCaptureLock) {
+        AtomicInteger writing = new AtomicInteger();
+
+        assertLockedHostSavesAll(Duration.ofSeconds(5), doesCaptureLock ? this::takeLock : () -> {}, () -> {
+            writing.incrementAndGet();
+            Eventually.holds("all groups write", () -> writing.get() >= 5);
+        });
+    }
+
+    private synchronized void takeLock() {}
+
+    private void assertLockedHostSavesAll(Duration timeout, Runnable inCaptureAndClose, Runnable inWrite) {
+        AtomicInteger released = new AtomicInteger();
         Map<GroupId, MemorySnapshotStore> stores = new ConcurrentHashMap<>();
         RaftHost host = RaftHost.builder()
                 .id(N1)
@@ -97,12 +123,27 @@ class LockedCloseIT {
                 .log(new MemorySharedLog())
                 .snapshots((group, incarnation) -> stores.computeIfAbsent(group, any -> new MemorySnapshotStore()))
                 .transport(new MemoryNetwork().transport(N1))
-                .groups(group -> group.stateMachine(new Text() {
+                .groups(group -> group.checkpointTimeout(timeout).stateMachine(new Text() {
                     @Override
                     public Capture capture() {
-                        synchronized (LockedCloseIT.this) {
-                            return super.capture();
+                        Capture state = super.capture();
+                        if (!isStopping) {
+                            return state;
                         }
+                        inCaptureAndClose.run();
+                        return new Capture() {
+                            @Override
+                            public void writeTo(OutputStream target) throws IOException {
+                                inWrite.run();
+                                state.writeTo(target);
+                            }
+
+                            @Override
+                            public void close() {
+                                inCaptureAndClose.run();
+                                released.incrementAndGet();
+                            }
+                        };
                     }
                 }))
                 .start();
@@ -111,10 +152,12 @@ class LockedCloseIT {
         }
 
         synchronized (this) {
+            isStopping = true;
             host.close();
             assertThat(stores.values())
                     .hasSize(5)
                     .allMatch(each -> each.openCheckpoint().isPresent());
+            assertThat(released).hasValue(5);
         }
     }
 }

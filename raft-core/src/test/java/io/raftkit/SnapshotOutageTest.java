@@ -15,13 +15,16 @@ import io.raftkit.spi.SnapshotStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The remote snapshot store of n3 fails when that node wants to restore a snapshot. */
@@ -42,8 +45,22 @@ class SnapshotOutageTest {
     private final VirtualCluster cluster = new VirtualCluster();
     private Fault fault = Fault.NONE;
     private int attempts;
+    private int copies;
+
+    /** The number of the received copy that opens despite the fault; 0 for none. */
+    private int intactCopy;
+
+    private @Nullable Snapshot intact;
 
     private final SnapshotStore remote = new BareSnapshotStore() {
+        @Override
+        public Partial receive(Snapshot announced) throws IOException {
+            if (++copies == intactCopy) {
+                intact = announced;
+            }
+            return super.receive(announced);
+        }
+
         @Override
         public Optional<Snapshot> latest() throws IOException {
             if (attempts > 0 && fault == Fault.OPEN_AND_LIST) {
@@ -56,7 +73,7 @@ class SnapshotOutageTest {
         public InputStream open(Snapshot snapshot) throws IOException {
             attempts++;
             InputStream truncated = SnapshotStore.verified(snapshot, InputStream.nullInputStream());
-            return switch (fault) {
+            return switch (snapshot.equals(intact) ? Fault.NONE : fault) {
                 case NONE -> super.open(snapshot);
                 case OPEN, OPEN_AND_LIST, UNLISTED -> throw new IOException("status 503");
                 case UNCHECKED -> throw new IllegalStateException("status 503");
@@ -129,6 +146,63 @@ class SnapshotOutageTest {
 
         assertThat(attempts).isBetween(5, 12);
         assertWaitsAndThenHas("ab" + "c".repeat(30));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void copyThatNeverOpensIsFetchedAgain(boolean isOfRebuild, boolean havePeersMovedOn) {
+        fault = Fault.OPEN;
+        intactCopy = 3;
+        CompletableFuture<Long> rebuilt = CompletableFuture.completedFuture(0L);
+        if (isOfRebuild) {
+            write("b");
+            rebuilt = n3().rebuildState(NodeId.of("n1"));
+            cluster.await(() -> attempts > 0);
+        } else {
+            sendInSnapshot("b");
+        }
+        write("c");
+        if (havePeersMovedOn) {
+            List.of("n1", "n2").forEach(id -> cluster.get(cluster.node(id).snapshot()));
+        }
+
+        cluster.pass(Duration.ofSeconds(10));
+        assertThat(copies).isOne();
+        cluster.pass(Duration.ofSeconds(10));
+        assertThat(copies).isEqualTo(2);
+        cluster.pass(Duration.ofSeconds(40));
+
+        assertThat(n3().health().isReady()).isTrue();
+        assertThat(cluster.text(n3().query(Bytes.EMPTY))).isEqualTo("abc");
+        assertThat(rebuilt).isDone();
+        cluster.pass(Duration.ofSeconds(70));
+        assertThat(copies).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"OPEN, 4", "OPEN_AND_LIST, 1"})
+    void longOutageFetchesWithABackoffAndNeverStopsTheNode(Fault given, int expectedCopies) {
+        fault = given;
+        sendInSnapshot("b");
+
+        cluster.pass(Duration.ofMinutes(3));
+
+        assertThat(copies).isEqualTo(expectedCopies);
+        assertWaitsAndThenHas("ab");
+    }
+
+    @Test
+    void ownSnapshotIsFetchedAgainFromTheOnlyPeerThatRuns() {
+        cluster.get(n3().snapshot());
+        cluster.stop("n3");
+        fault = Fault.OPEN;
+        intactCopy = 1;
+        start("n3");
+        cluster.stop("n1");
+
+        cluster.pass(Duration.ofSeconds(70));
+
+        assertThat(cluster.text(n3().query(Bytes.EMPTY))).isEqualTo("a");
     }
 
     @Test

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param filling writes the initial data of a new replica, such as a backup; null to leave its stores empty
  * @param onRemoval deletes the data of the group's own stores; may be null
  * @param isOfSetup whether the host's {@code groups(..)} sets a state machine, so that the host can start the group
+ * @param localCheckpoint whether a clean stop may save the state in the host's directory; null if not set
  * @param assembly creates the node, without starting it
  */
 public record GroupPlan(
@@ -31,7 +32,8 @@ public record GroupPlan(
         BiFunction<FirstMembers, ReplicaPorts, NodeRuntime> assembly,
         @Nullable Filling filling,
         @Nullable Runnable onRemoval,
-        boolean isOfSetup) {
+        boolean isOfSetup,
+        @Nullable Boolean localCheckpoint) {
     /**
      * Writes to the empty stores of a new replica, and closes them.
      *
@@ -50,12 +52,14 @@ public record GroupPlan(
 
     /** This plan with other initial members. */
     public GroupPlan with(@Nullable FirstMembers others) {
-        return new GroupPlan(group, others, stateMachine, log, snapshots, assembly, filling, onRemoval, isOfSetup);
+        return new GroupPlan(
+                group, others, stateMachine, log, snapshots, assembly, filling, onRemoval, isOfSetup, localCheckpoint);
     }
 
     /** This plan with another {@link Filling}, which writes the replica's initial data; null for none. */
     public GroupPlan filledBy(@Nullable Filling writer) {
-        return new GroupPlan(group, members, stateMachine, log, snapshots, assembly, writer, onRemoval, isOfSetup);
+        return new GroupPlan(
+                group, members, stateMachine, log, snapshots, assembly, writer, onRemoval, isOfSetup, localCheckpoint);
     }
 
     /** Whether the application supplied a store instance. Such an instance cannot be reopened. */

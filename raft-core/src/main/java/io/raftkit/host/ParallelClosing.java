@@ -1,9 +1,11 @@
 package io.raftkit.host;
 
+import io.raftkit.runtime.Closing;
 import io.raftkit.runtime.NodeRuntime;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.EventLoops;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -19,14 +21,17 @@ final class ParallelClosing {
     private static final Duration MAX_CLOSING_TIME = Duration.ofMinutes(5);
     private static final int MAX_THREADS = 64;
 
-    private final Queue<NodeRuntime> open;
+    /** A caller that holds a lock writes checkpoints alone for the {@code checkpointTimeout} divided by this. */
+    private static final int HEAD_START_DIVISOR = 5;
+
+    private final Queue<Runnable> open;
     private final AtomicInteger remaining;
     private final CompletableFuture<Void> allClosed = new CompletableFuture<>();
     private @Nullable RuntimeException firstFailure;
 
-    private ParallelClosing(List<NodeRuntime> nodes) {
-        open = new ConcurrentLinkedQueue<>(nodes);
-        remaining = new AtomicInteger(nodes.size());
+    private ParallelClosing(List<Runnable> tasks) {
+        open = new ConcurrentLinkedQueue<>(tasks);
+        remaining = new AtomicInteger(tasks.size());
     }
 
     /** Closes all nodes even if some fail, and then throws the first failure. */
@@ -38,29 +43,70 @@ final class ParallelClosing {
                 nodes.stream().map(NodeRuntime::beginHandover).toArray(CompletableFuture<?>[]::new);
         loops.await(CompletableFuture.allOf(handovers), handoverTime);
 
-        ParallelClosing closing = new ParallelClosing(nodes);
-        // Close here the nodes for which a worker would block waiting for the caller.
-        List<NodeRuntime> callers =
-                nodes.stream().filter(NodeRuntime::dependsOnCaller).toList();
-        closing.open.removeAll(callers);
-        callers.forEach(closing::close);
-        for (int thread = 1; thread < Math.min(MAX_THREADS, nodes.size()); thread++) {
-            loop.executeApart(closing::work);
+        Closing closing = new Closing();
+        List<NodeRuntime> locked = new ArrayList<>();
+        List<Runnable> independent = new ArrayList<>();
+        for (NodeRuntime node : nodes) {
+            if (node.isOwnThread()) {
+                closing.run(node::close); // a worker would wait for the caller
+            } else if (node.isLockedByCaller()) {
+                locked.add(node);
+            } else {
+                independent.add(node::close);
+            }
         }
-        closing.work(); // the caller works too, because in a simulation it cannot wait for workers
-        loops.await(closing.allClosed, MAX_CLOSING_TIME);
-        closing.throwFailure();
+        ParallelClosing others = new ParallelClosing(independent);
+        others.startWorkers(loop, locked.isEmpty() ? independent.size() - 1 : independent.size());
+        closeLocked(locked, closing, loops, loop);
+        closing.run(() -> others.finish(loops));
+        closing.finish();
+    }
+
+    /**
+     * Closes nodes whose state machines may need a lock that the caller holds. Whether they do is unknown, so the
+     * caller takes and releases all captures. Writing a capture takes the longest and rarely needs that lock, so
+     * workers help with it unless the caller is done soon.
+     */
+    private static void closeLocked(List<NodeRuntime> nodes, Closing closing, EventLoops loops, EventLoop loop) {
+        long begun = loop.nanoTime();
+        List<NodeRuntime.Rest> rests = new ArrayList<>();
+        nodes.forEach(node -> closing.run(() -> rests.add(node.beginClose())));
+        ParallelClosing writes =
+                new ParallelClosing(rests.stream().map(NodeRuntime.Rest::write).toList());
+        rests.stream()
+                .mapToLong(rest -> rest.timeout().toNanos() / HEAD_START_DIVISOR)
+                .filter(headStart -> headStart > 0)
+                .min()
+                .ifPresent(headStart -> loop.schedule(
+                        Math.max(0, begun + headStart - loop.nanoTime()),
+                        () -> writes.startWorkers(loop, writes.open.size())));
+        closing.run(() -> writes.finish(loops));
+        rests.forEach(rest -> closing.run(rest.finish()));
+    }
+
+    private void startWorkers(EventLoop loop, int count) {
+        for (int thread = 0; thread < Math.min(MAX_THREADS - 1, count); thread++) {
+            loop.executeApart(this::work);
+        }
+    }
+
+    private void finish(EventLoops loops) {
+        work(); // the caller works too, because in a simulation it cannot wait for workers
+        if (remaining.get() > 0) {
+            loops.await(allClosed, MAX_CLOSING_TIME);
+        }
+        throwFailure();
     }
 
     private void work() {
-        for (NodeRuntime node = open.poll(); node != null; node = open.poll()) {
-            close(node);
+        for (Runnable task = open.poll(); task != null; task = open.poll()) {
+            run(task);
         }
     }
 
-    private void close(NodeRuntime node) {
+    private void run(Runnable task) {
         try {
-            node.close();
+            task.run();
         } catch (RuntimeException e) {
             failed(e);
         } finally {

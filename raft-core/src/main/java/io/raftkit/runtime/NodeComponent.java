@@ -25,6 +25,7 @@ import io.raftkit.runtime.node.Peers;
 import io.raftkit.runtime.node.PreStartServices;
 import io.raftkit.runtime.node.Thresholds;
 import io.raftkit.runtime.repair.Scrubber;
+import io.raftkit.runtime.repair.SnapshotRefetch;
 import io.raftkit.runtime.repair.StateRebuild;
 import io.raftkit.runtime.request.ClientRequests;
 import io.raftkit.runtime.request.StartedNode;
@@ -73,6 +74,8 @@ interface NodeComponent extends StartedNode {
     InitialStateDigest initialStateDigest();
 
     StateRebuild rebuild();
+
+    SnapshotRefetch refetch();
 
     ReplicaComparison comparison();
 

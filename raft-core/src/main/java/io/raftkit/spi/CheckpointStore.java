@@ -10,7 +10,7 @@ import java.util.Optional;
  * deletes it. The node, not the store, verifies the checkpoint's checksum and owner.
  *
  * <p>The shipped stores implement this; a wrapper should implement it by delegating. With any other durable store, a
- * server or host keeps the checkpoint in its directory, and a node without a directory saves none.
+ * node saves no checkpoint, unless {@code localCheckpoint} lets its server or host keep one in the data directory.
  */
 public interface CheckpointStore {
     /**

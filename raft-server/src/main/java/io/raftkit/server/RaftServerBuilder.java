@@ -183,7 +183,8 @@ public final class RaftServerBuilder {
 
     /**
      * Replaces the default snapshot store, which keeps its files in the subdirectory {@code snapshots}. Unless the
-     * store is a {@link io.raftkit.spi.CheckpointStore}, a clean stop still saves the state in the server's directory.
+     * store is a {@link io.raftkit.spi.CheckpointStore}, also set {@code localCheckpoint}: true lets a clean stop save
+     * the state, unencrypted, in the server's directory.
      */
     public RaftServerBuilder snapshots(SnapshotStore value) {
         return with(Settings.SNAPSHOTS, value);

@@ -27,6 +27,7 @@ public final class RestoreRetry {
     private final ConditionTracker condition;
     private final Lifecycle lifecycle;
     private final EventLoop apply;
+    private volatile Runnable onFailure = () -> {};
 
     @Inject
     RestoreRetry(
@@ -50,6 +51,11 @@ public final class RestoreRetry {
         attempt(restore, 0);
     }
 
+    /** Sets the task that runs after each failed attempt. */
+    public void onFailure(Runnable task) {
+        onFailure = task;
+    }
+
     private void attempt(Runnable restore, long lastPause) {
         committer.whenIdle(() -> {
             try {
@@ -66,6 +72,7 @@ public final class RestoreRetry {
                 }
                 condition.storeFails(e.getMessage());
                 condition.change(ReplicaCondition::restoring);
+                onFailure.run();
                 long longest =
                         MAX_PAUSE_TIMEOUTS * settings.config().electionTimeout().toNanos();
                 long pause = Math.min(

@@ -8,6 +8,7 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.Risk;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
+import io.raftkit.runtime.snapshot.Checkpoint;
 import io.raftkit.spi.CheckpointStore;
 import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.RiskSource;
@@ -21,19 +22,40 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
-/** Wraps a snapshot store that cannot keep a checkpoint, and keeps it in the directory of the server or replica. */
-public record LocalCheckpoint(SnapshotStore store, CheckpointFile file)
-        implements SnapshotStore, CheckpointStore, RiskSource, Verifiable {
+/**
+ * Wraps a snapshot store that cannot keep a checkpoint, and keeps it in the directory of the server or replica. The
+ * store may encrypt the state, so the file is written only if the user allows it. An existing file is always read and
+ * deleted.
+ *
+ * @param isAllowed the setting {@code localCheckpoint}; null if it is not set
+ */
+public record LocalCheckpoint(
+        SnapshotStore store, CheckpointFile file, @Nullable Boolean isAllowed)
+        implements SnapshotStore, CheckpointStore, Checkpoint.OptIn, RiskSource, Verifiable {
     /** Hidden, so that earlier releases do not mistake it for another program's file. */
     public static final String FILE_NAME = ".raft-checkpoint";
 
     /** Wraps the store of a starting node, if necessary. No other node may use {@code directory}. */
-    public static SnapshotStore addTo(SnapshotStore store, Path directory) {
+    public static SnapshotStore addTo(SnapshotStore store, Path directory, @Nullable Boolean isAllowed) {
         CheckpointFile file = new CheckpointFile(directory, FILE_NAME);
         file.deleteUnfinished();
-        boolean needsFile = store.isDurable() && !(store instanceof CheckpointStore);
-        return needsFile || Files.exists(file.path()) ? new LocalCheckpoint(store, file) : store;
+        return needsFile(store) || Files.exists(file.path()) ? new LocalCheckpoint(store, file, isAllowed) : store;
+    }
+
+    private static boolean needsFile(SnapshotStore store) {
+        return store.isDurable() && !(store instanceof CheckpointStore);
+    }
+
+    @Override
+    public boolean maySave() {
+        return Boolean.TRUE.equals(isAllowed) || !file.equals(current());
+    }
+
+    @Override
+    public boolean isUndecided() {
+        return isAllowed == null && needsFile(store);
     }
 
     /** A store that has become a {@link CheckpointStore} since the last stop takes over once the file is deleted. */

@@ -40,7 +40,8 @@ public record ApplicationSpec(
     public record Standalone(
             RaftNodeBuilder builder,
             @Nullable StateMachine onHeap,
-            @Nullable Function<Path, ? extends StateMachine> onDisk)
+            @Nullable Function<Path, ? extends StateMachine> onDisk,
+            @Nullable Boolean localCheckpoint)
             implements Runs {}
 
     /**
@@ -59,13 +60,14 @@ public record ApplicationSpec(
             implements Runs {}
 
     static ApplicationSpec of(GivenSettings given) {
-        // For a standalone node, GivenSettings has already applied the following settings to the node's builder.
+        // For a standalone node, GivenSettings has already applied the settings that the node's builder has.
         GroupId name = given.get(Settings.GROUP);
         Optional<Duration> linger = given.find(Settings.LINGER);
         Optional<Integer> features = given.find(Settings.NEWEST_FEATURES);
         Optional<Integer> version = given.find(Settings.APPLICATION_VERSION);
         Optional<Boolean> holds = given.find(Settings.HOLD_VERSION);
         Optional<Duration> checkpointTimeout = given.find(Settings.CHECKPOINT_TIMEOUT);
+        Optional<Boolean> localCheckpoint = given.find(Settings.LOCAL_CHECKPOINT);
         Optional<Boolean> outvotes = given.find(Settings.OUTVOTE_REPLICAS);
         Optional<Integer> keepVoters = given.find(Settings.KEEP_VOTERS);
         Optional<Duration> replaceAfter = given.find(Settings.REPLACE_AFTER);
@@ -83,6 +85,7 @@ public record ApplicationSpec(
             removeAfter.ifPresent(group::removeAfter);
             holds.ifPresent(group::holdVersion);
             checkpointTimeout.ifPresent(group::checkpointTimeout);
+            localCheckpoint.ifPresent(group::localCheckpoint);
             outvotes.ifPresent(group::outvoteReplicas);
             linger.ifPresent(group::linger);
             features.ifPresent(group::newestFeatures);
@@ -114,7 +117,8 @@ public record ApplicationSpec(
         return new Standalone(
                 given.find(Settings.NODE).orElse(given.node()),
                 given.orNull(Settings.STATE_MACHINE),
-                given.orNull(Settings.STATE_ON_DISK));
+                given.orNull(Settings.STATE_ON_DISK),
+                given.orNull(Settings.LOCAL_CHECKPOINT));
     }
 
     private static Groups groups(

@@ -101,6 +101,8 @@ public final class Settings {
     public static final Setting<Duration> CHECKPOINT_TIMEOUT = named(
             Setting.of("checkpointTimeout", Duration.class),
             "time limit for saving the state at shutdown; 0s skips it");
+    public static final Setting<Boolean> LOCAL_CHECKPOINT =
+            named(Setting.of("localCheckpoint", Boolean.class), "saves the state unencrypted if a custom store cannot");
     public static final Setting<Boolean> IN_MEMORY = flag("inMemory", "a single node that stores nothing");
     public static final Setting<Boolean> FOREIGN_FILES =
             flag("foreignFiles", "allows other programs' files in a new directory");

@@ -18,9 +18,12 @@ import io.raftkit.coordination.LockUse;
 import io.raftkit.coordination.Locks;
 import io.raftkit.coordination.spring.Applications.Plain;
 import io.raftkit.error.InvalidRequestException;
+import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Levels;
 import io.raftkit.model.TimedCommand;
 import io.raftkit.server.RaftServer;
+import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.typed.Codec;
 import io.raftkit.typed.Protocol;
@@ -28,6 +31,7 @@ import io.raftkit.typed.TypedClient;
 import io.raftkit.typed.TypedStateMachine;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -253,6 +257,36 @@ class BeansIT {
         }
         var back = startAlone(Plain.class, "settings.application-version=1");
         assertThat(back.getBean(Coordination.class).counter("runs").get()).isEqualTo(1);
+    }
+
+    static class WithCustomStore {
+        @Bean
+        RaftServerCustomizer customStore() {
+            SnapshotStore memory = new MemorySnapshotStore();
+            return server -> server.snapshots((SnapshotStore) Proxy.newProxyInstance(
+                    getClass().getClassLoader(),
+                    new Class<?>[] {SnapshotStore.class},
+                    (proxy, method, arguments) ->
+                            method.getName().equals("isDurable") ? true : method.invoke(memory, arguments)));
+        }
+    }
+
+    @Test
+    void propertyAllowsTheLocalCheckpoint() throws InterruptedException {
+        try (var context = startAlone(WithCustomStore.class, "settings.local-checkpoint=true")) {
+            Coordination coordination = context.getBean(Coordination.class);
+            await(() -> coordination
+                            .server()
+                            .node()
+                            .status()
+                            .configuration()
+                            .levels()
+                            .features()
+                    >= Levels.SHAPES);
+            coordination.counter("runs").incrementAndGet();
+        }
+
+        assertThat(directory.resolve(".raft-checkpoint")).exists();
     }
 
     @Test

@@ -62,7 +62,7 @@ final class HostsOnFiles {
                 .transport(network.transport(NodeId.of(id)))
                 .loops(loop)
                 .random(random.split())
-                .groups(group -> group.stateMachine(new Counter()));
+                .groups(group -> group.stateMachine(new Counter()).localCheckpoint(true));
     }
 
     void pass(long seconds) {

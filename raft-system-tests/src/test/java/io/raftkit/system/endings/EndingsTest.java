@@ -66,10 +66,12 @@ class EndingsTest {
                 }
             }
         }
-        // Without checkpoints, a stop is the same as a kill.
+        // Without checkpoints, a stop is the same as a kill: the nodes are only killed, and the hosts are stopped.
         return all.stream()
                 .filter(each -> each.site != Site.Kind.NODES_ON_A_CUSTOM_STORE
-                        || each.restarts.stream().allMatch(Restart::isKilled));
+                        || each.restarts.stream().allMatch(Restart::isKilled))
+                .filter(each -> each.site != Site.Kind.HOSTS_ON_A_CUSTOM_STORE
+                        || each.restarts.stream().filter(Restart::isKilled).count() == 1);
     }
 
     @ParameterizedTest

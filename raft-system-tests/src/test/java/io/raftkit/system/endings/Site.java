@@ -1,5 +1,7 @@
 package io.raftkit.system.endings;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.raftkit.RaftHost;
 import io.raftkit.RaftNode;
 import io.raftkit.fixtures.BareSnapshotStore;
@@ -12,6 +14,9 @@ import io.raftkit.model.NodeId;
 import io.raftkit.spi.ForwardingStateMachine;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.StateMachine;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -19,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The processes of one group in virtual time. Their stores survive a restart. */
 final class Site implements AutoCloseable {
@@ -28,8 +34,10 @@ final class Site implements AutoCloseable {
         NODES,
         /** Their snapshot store keeps no checkpoints. */
         NODES_ON_A_CUSTOM_STORE,
-        /** The same store, so the hosts keep the checkpoints. */
-        HOSTS_ON_A_CUSTOM_STORE
+        /** The same store on hosts, which by default keep no checkpoints either. */
+        HOSTS_ON_A_CUSTOM_STORE,
+        /** The same store, but the hosts keep the checkpoints. */
+        HOSTS_WITH_LOCAL_CHECKPOINTS
     }
 
     private record Running(RaftNode node, Runnable stop) {}
@@ -61,11 +69,16 @@ final class Site implements AutoCloseable {
                 return super.capture();
             }
         };
-        if (kind == Kind.HOSTS_ON_A_CUSTOM_STORE) {
+        if (kind == Kind.HOSTS_ON_A_CUSTOM_STORE || kind == Kind.HOSTS_WITH_LOCAL_CHECKPOINTS) {
             RaftHost host = world.start(world.builder(id)
                     .directory(directory.resolve(id))
                     .snapshots((group, incarnation) -> store)
-                    .groups(group -> group.stateMachine(machine).applicationVersion(version)));
+                    .groups(group -> {
+                        group.stateMachine(machine).applicationVersion(version);
+                        if (kind == Kind.HOSTS_WITH_LOCAL_CHECKPOINTS) {
+                            group.localCheckpoint(true);
+                        }
+                    }));
             RaftNode node = host.node(GROUP)
                     .orElseGet(() -> host.group(GROUP).members(members).start());
             running.put(id, new Running(node, host::close));
@@ -90,6 +103,13 @@ final class Site implements AutoCloseable {
         dying = isKilled ? id : "";
         Objects.requireNonNull(running.remove(id)).stop().run();
         dying = "";
+        if (kind == Kind.HOSTS_ON_A_CUSTOM_STORE) {
+            try (Stream<Path> files = Files.walk(directory.resolve(id))) {
+                assertThat(files).noneMatch(file -> file.endsWith(".raft-checkpoint"));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
     }
 
     List<RaftNode> nodes() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
 import io.raftkit.server.RaftServer;
+import io.raftkit.server.RaftServerBuilder;
 import io.raftkit.snapshot.FileSnapshotStore;
 import io.raftkit.spi.SnapshotStore;
 import java.io.IOException;
@@ -13,7 +14,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /** A {@link CheckpointSample} whose snapshot store keeps no checkpoint, so that the server's directory does. */
-final class CustomStoreSample implements Sample {
+record CustomStoreSample(boolean needsSetting) implements Sample {
     @Override
     public void write(Path directory) {
         try (RaftServer server = start(directory, 1)) {
@@ -32,9 +33,12 @@ final class CustomStoreSample implements Sample {
         }
     }
 
-    private static RaftServer start(Path directory, int version) {
+    private RaftServer start(Path directory, int version) {
         SnapshotStore store = new MinimalStore(FileSnapshotStore.open(directory.resolve("store")));
-        return CheckpointSample.start(Nodes.server(directory.resolve("server")).snapshots(store), version);
+        RaftServerBuilder server = Nodes.server(directory.resolve("server")).snapshots(store);
+        // Reading the file needs no setting.
+        return CheckpointSample.start(
+                needsSetting && version == 1 ? server.set("localCheckpoint", "true") : server, version);
     }
 
     private record MinimalStore(SnapshotStore files) implements SnapshotStore {

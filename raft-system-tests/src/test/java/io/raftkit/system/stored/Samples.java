@@ -51,7 +51,7 @@ final class Samples {
             samples.put("checkpoint", new CheckpointSample());
         }
         if (isAtLeast(version, "0.6.0")) {
-            samples.put("custom-store", new CustomStoreSample());
+            samples.put("custom-store", new CustomStoreSample(isAtLeast(version, "0.7.0")));
             samples.put("last-event", new LastEventSample());
             samples.put("http-backup", new HttpBackupSample());
             samples.put("silent-host", new AllGroupsSample(true));

@@ -2,6 +2,10 @@ package io.raftkit.system.stores;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.raftkit.RaftHost;
 import io.raftkit.RaftNode;
 import io.raftkit.damage.CheckpointFile;
@@ -10,6 +14,7 @@ import io.raftkit.examples.jdbc.Sqlite;
 import io.raftkit.fixtures.Text;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
+import io.raftkit.model.Risk;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
 import io.raftkit.runtime.startup.LocalCheckpoint;
@@ -26,18 +31,24 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** The checkpoints of servers and hosts whose snapshot store is the application's. */
 @Tag("full")
 class LocalCheckpointIT {
     private final Path root;
     private final Servers servers;
+    private Map<String, String> settings = Map.of("localCheckpoint", "true");
 
     /** Appends its own version to each command, so the state shows which version has applied it. */
     private static final class Unguarded extends Text {
@@ -96,11 +107,73 @@ class LocalCheckpointIT {
         assertThat(Servers.read(node, "")).isEqualTo("a1");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "stopTimeout, 10s, 1, 0",
+        "localCheckpoint, false, 0, 0",
+        "checkpointTimeout, 0s, 0, 0",
+        "localCheckpoint, true, 0, 1"
+    })
+    void serverWritesTheFileOnlyIfAllowedAndReportsARiskUntilTheUserDecides(
+            String name, String value, int risks, int files) throws IOException {
+        settings = Map.of(name, value);
+
+        assertThat(warningsOf(() -> {
+                    RaftNode node = servers.start(server(1, custom("outside"))).node();
+                    assertRisks(node.risks(), risks);
+                    write(node, "a");
+                    servers.close();
+                }))
+                .noneMatch(line -> line.contains("heckpoint") || line.contains("without saving"));
+
+        assertThat(checkpoints()).hasSize(files);
+    }
+
+    @Test
+    void hostWritesNoFileByDefaultAndReportsARisk() throws IOException {
+        settings = Map.of();
+        RaftHost host = host(1);
+        write(host.group("a").members(servers.member(0)).start(), "a");
+        assertRisks(host.risks(), 1);
+
+        servers.close();
+
+        assertThat(checkpoints()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void existingFileIsReadAndDeletedWithoutTheSettingAndHidesNoReplay(boolean isStale) throws IOException {
+        run(server(1, custom("outside")), "a");
+        settings = Map.of();
+        if (isStale) { // as after a rollback to a release that ignores the file
+            Path file = checkpoints().get(0);
+            Path aside = Files.move(file, root.resolve("aside"));
+            run(server(1, custom("outside")), "b");
+            Files.move(aside, file);
+        }
+
+        List<String> warnings = warningsOf(() -> {
+            RaftNode node = servers.start(server(2, custom("outside"))).node();
+            assertThat(write(node, "c")).isEqualTo(isStale ? "a1b2c2" : "a1c2");
+            node.snapshot().join();
+            write(node, "d");
+            servers.close();
+        });
+
+        assertThat(warnings)
+                .filteredOn(line -> line.contains("replays commands"))
+                .hasSize(isStale ? 1 : 0);
+        assertThat(checkpoints()).isEmpty();
+    }
+
     @Test
     void storeThatGainsCheckpointsTakesOverAfterTheLocalOneIsUsed() throws IOException {
         run(server(1, custom("outside")), "a");
 
+        settings = Map.of();
         RaftNode node = servers.start(server(2, files("outside"))).node();
+        assertRisks(node.risks(), 0);
         write(node, "b");
         node.snapshot().join();
         write(node, "c");
@@ -176,7 +249,7 @@ class LocalCheckpointIT {
     @Test
     void wrapperDelegatesAllOptionalMethods() {
         assertThat(LocalCheckpoint.class.getMethods()).noneMatch(Method::isDefault);
-        Wrappers.checkDropsNothing(new LocalCheckpoint(files("outside"), new CheckpointFile(root, "any")));
+        Wrappers.checkDropsNothing(new LocalCheckpoint(files("outside"), new CheckpointFile(root, "any"), true));
     }
 
     private SnapshotStore files(String name) {
@@ -187,15 +260,21 @@ class LocalCheckpointIT {
         return new WithoutCheckpoints(files(name));
     }
 
+    private RaftServerBuilder builder() {
+        RaftServerBuilder builder = servers.builder(0);
+        settings.forEach(builder::set);
+        return builder;
+    }
+
     private RaftServerBuilder server(int version, SnapshotStore snapshots) {
-        return servers.builder(0)
+        return builder()
                 .snapshots(snapshots)
                 .stateMachine(new Unguarded(version))
                 .node(node -> node.applicationVersion(version));
     }
 
     private RaftHost host(int version) {
-        RaftServerBuilder builder = servers.builder(0)
+        RaftServerBuilder builder = builder()
                 .host(host -> host.snapshots((group, incarnation) -> custom(group + "-" + incarnation)))
                 .groups(group -> group.stateMachine(new Unguarded(version)).applicationVersion(version));
         return servers.start(builder).host();
@@ -218,5 +297,29 @@ class LocalCheckpointIT {
             return files.filter(file -> file.toFile().getName().contains("checkpoint"))
                     .toList();
         }
+    }
+
+    private static void assertRisks(List<Risk> risks, int count) {
+        assertThat(risks)
+                .filteredOn(risk -> risk.description().contains("localCheckpoint"))
+                .hasSize(count)
+                .allMatch(risk ->
+                        risk.kind() == Risk.Kind.SETUP && risk.description().contains("CheckpointStore"));
+    }
+
+    private static List<String> warningsOf(Runnable steps) {
+        Logger logger = (Logger) LoggerFactory.getLogger("io.raftkit");
+        Level before = logger.getLevel();
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        logger.setLevel(Level.WARN);
+        logger.addAppender(lines);
+        try {
+            steps.run();
+        } finally {
+            logger.detachAppender(lines);
+            logger.setLevel(before);
+        }
+        return lines.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
     }
 }

@@ -93,6 +93,7 @@ final class HostProcess implements VirtualTime.Owner, HostListener, SimulatedNet
         deployment.settings().snapshotPolicy().ifPresent(group::snapshotPolicy);
         group.listener(node)
                 .linger(Duration.ZERO)
+                .localCheckpoint(true)
                 .applicationVersion(deployment.underTest().application().applicationVersion());
         deployment.extension().configure(host.id(), group);
         host.replicas()
