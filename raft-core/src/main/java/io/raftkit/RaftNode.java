@@ -24,9 +24,11 @@ import io.raftkit.spi.RequestFuture;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.SessionLink;
 import io.raftkit.spi.SnapshotStream;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
@@ -411,6 +413,20 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
      */
     public OptionalInt toleratedFailures() {
         return monitor.toleratedFailures();
+    }
+
+    /**
+     * For how long the earliest timer of the state has been due; zero unless this node leads.
+     *
+     * @throws IllegalStateException if it was never started
+     */
+    public Duration timerLateness() {
+        return monitor.timerLateness();
+    }
+
+    /** The free space of the log's disk, as of the last write to that log. Empty if the log store reports none. */
+    public OptionalLong freeDiskBytes() {
+        return monitor.freeDiskBytes();
     }
 
     /**

@@ -199,14 +199,14 @@ class TimersTest {
         });
         set(ofSeconds(1));
         cluster.pass(ofMillis(500));
-        assertThat(cluster.leader().gauges().timerLateness()).isZero();
+        assertThat(cluster.leader().timerLateness()).isZero();
 
         cluster.pass(ofMillis(2500));
-        assertThat(cluster.leader().gauges().timerLateness()).isBetween(ofMillis(1990), ofMillis(2010));
+        assertThat(cluster.leader().timerLateness()).isBetween(ofMillis(1990), ofMillis(2010));
 
         cluster.pass(ofMillis(1500));
         assertThat(delays()).hasSize(300);
-        assertThat(cluster.leader().gauges().timerLateness()).isZero();
+        assertThat(cluster.leader().timerLateness()).isZero();
     }
 
     @Test
@@ -283,10 +283,10 @@ class TimersTest {
         assertThat(risks(leader)).singleElement().asString().contains("outer > stuck", reason);
         cluster.pass(ofSeconds(10));
         assertThat(leader.status().lastIndex()).isLessThanOrEqualTo(entries + 10);
-        assertThat(leader.gauges().timerLateness()).isBetween(Duration.ZERO, ofSeconds(80));
+        assertThat(leader.timerLateness()).isBetween(Duration.ZERO, ofSeconds(80));
         cluster.awaitLeaderOtherThan(cluster.leaderId());
         assertThat(risks(leader)).isEmpty();
-        assertThat(leader.gauges().timerLateness()).isZero();
+        assertThat(leader.timerLateness()).isZero();
     }
 
     @Test

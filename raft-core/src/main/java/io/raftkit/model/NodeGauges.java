@@ -17,7 +17,6 @@ import java.util.Optional;
  * @param certificateExpiry when the certificate of its transport expires; empty if the transport knows of none
  * @param isQuiet whether the node's group runs on hosts and is idle (quiescent), so that it sends heartbeats only
  *     rarely
- * @param timerLateness for how long the earliest timer of the state has been due; zero unless the node leads
  */
 public record NodeGauges(
         List<Follower> followers,
@@ -27,21 +26,7 @@ public record NodeGauges(
         boolean isDiskFull,
         List<ReplicaDifference> differences,
         Optional<Instant> certificateExpiry,
-        boolean isQuiet,
-        Duration timerLateness) {
-
-    /** The gauges of a node without an overdue timer. */
-    public NodeGauges(
-            List<Follower> followers,
-            List<Queue> queues,
-            List<Peer> peers,
-            int sessions,
-            boolean isDiskFull,
-            List<ReplicaDifference> differences,
-            Optional<Instant> certificateExpiry,
-            boolean isQuiet) {
-        this(followers, queues, peers, sessions, isDiskFull, differences, certificateExpiry, isQuiet, Duration.ZERO);
-    }
+        boolean isQuiet) {
     /** The gauges of a node whose group is not idle: {@link #isQuiet()} is false. */
     public NodeGauges(
             List<Follower> followers,

@@ -10,6 +10,7 @@ import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Risk;
+import io.raftkit.runtime.node.DiskPolicy;
 import io.raftkit.runtime.node.EventReporter;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.Measurements;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,12 +34,14 @@ public final class NodeMonitor {
     private final Lifecycle lifecycle;
     private final Measurements measurements;
     private final EventReporter reporter;
+    private final DiskPolicy disk;
 
     /** Returns null until the node has started. */
     private final Supplier<@Nullable NodeComponent> node;
 
     NodeMonitor(NodeSettings settings, PreStartServices parts, Supplier<@Nullable NodeComponent> node) {
         this.settings = settings;
+        this.disk = parts.diskPolicy();
         this.lifecycle = parts.lifecycle();
         this.measurements = parts.measurements();
         this.reporter = parts.reporter();
@@ -125,7 +129,18 @@ public final class NodeMonitor {
 
     /** See {@code RaftNode.gauges}. */
     public NodeGauges gauges() {
-        return started().gauges().read(started().timers().lateness());
+        return started().gauges().read();
+    }
+
+    /** See {@code RaftNode.timerLateness}. */
+    public Duration timerLateness() {
+        return started().timers().lateness();
+    }
+
+    /** See {@code RaftNode.freeDiskBytes}. */
+    public OptionalLong freeDiskBytes() {
+        OptionalLong ofHost = settings.limits().sharedUsableBytes();
+        return ofHost.isPresent() ? ofHost : disk.usableBytes();
     }
 
     /** See {@code RaftNode.advertiseClientPort}. */

@@ -43,6 +43,7 @@ final class CommonGauges {
         added.add(flag("live", Tags.empty(), all -> isLive.getAsBoolean()));
         added.add(flag("ready", Tags.empty(), all -> isLive.getAsBoolean() && all.mostAreReady()));
         added.add(flag("disk.full", Tags.empty(), all -> all.isDiskFull));
+        added.add(gauge("disk.free", "bytes", Tags.empty(), all -> all.freeDiskBytes));
         added.add(gauge("tolerated.failures", null, Tags.empty(), all -> all.toleratedFailures));
         added.add(gauge("term", null, Tags.empty(), all -> all.highestTerm));
         added.add(gauge("sessions", null, Tags.empty(), all -> all.sessions));

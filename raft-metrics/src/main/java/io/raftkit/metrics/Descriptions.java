@@ -29,6 +29,7 @@ final class Descriptions {
             case "raftkit.problem" -> "1 for the cause that the health of the node names, 0 for the others";
             case "raftkit.risk" -> "1 for the kinds of risks that are present, 0 for the others";
             case "raftkit.tolerated.failures" -> "How many more voters can fail; -1 without a leader or a majority";
+            case "raftkit.disk.free" -> "The free space of the disk of the log, as of the last write";
             case "raftkit.disk.full" -> "1 while the disk of the log is full";
             case "raftkit.certificate.expiry" -> "When the certificate of the node expires, since the Unix epoch";
             case "raftkit.difference.index" -> "The start of the log range in which a member has diverged, else 0";

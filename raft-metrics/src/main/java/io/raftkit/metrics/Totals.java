@@ -42,6 +42,7 @@ final class Totals {
     long snapshot;
     long sessions;
     boolean isDiskFull;
+    double freeDiskBytes = Double.NaN;
     double certificateExpiry = Double.NaN;
     double toleratedFailures = Double.NaN;
     List<Risk> risks = List.of();
@@ -89,13 +90,14 @@ final class Totals {
         applied += status.lastApplied();
         snapshot += status.snapshotIndex();
         add(node.gauges());
+        timerLatenessNanos = Math.max(timerLatenessNanos, node.timerLateness().toNanos());
+        node.freeDiskBytes().ifPresent(bytes -> freeDiskBytes = (double) bytes);
         node.toleratedFailures()
                 .ifPresent(count -> toleratedFailures =
                         Double.isNaN(toleratedFailures) ? count : Math.min(toleratedFailures, count));
     }
 
     private void add(NodeGauges gauges) {
-        timerLatenessNanos = Math.max(timerLatenessNanos, gauges.timerLateness().toNanos());
         quiet += gauges.isQuiet() ? 1 : 0;
         sessions += gauges.sessions();
         isDiskFull |= gauges.isDiskFull();

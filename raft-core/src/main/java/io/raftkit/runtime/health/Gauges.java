@@ -162,7 +162,7 @@ public final class Gauges {
     }
 
     /** The current gauges. From any thread. */
-    public NodeGauges read(Duration timerLateness) {
+    public NodeGauges read() {
         List<Queue> queues = new ArrayList<>();
         queues.add(queue("commands", proposals.bytes(), config.maxPendingBytes()));
         queues.add(queue("queries", reads.bytes(), config.maxPendingBytes()));
@@ -183,8 +183,7 @@ public final class Gauges {
                 availability.isDiskFull(),
                 comparison.differences(),
                 peers.certificateExpiry(),
-                quiet.isQuiet(),
-                timerLateness);
+                quiet.isQuiet());
     }
 
     /** See {@code RaftNode.toleratedFailures}. From any thread. */

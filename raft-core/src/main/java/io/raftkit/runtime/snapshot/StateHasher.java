@@ -56,6 +56,7 @@ public final class StateHasher {
     private long pausedAt = NO_LIMIT;
     private long restores;
     private boolean isHashing;
+    private boolean hasFailed;
     private @Nullable StateHash latest;
     private long latestExpiresAt;
     private long lastDuration;
@@ -95,6 +96,11 @@ public final class StateHasher {
 
     public boolean isHashing() {
         return isHashing;
+    }
+
+    /** Whether the last attempt to capture and hash the state has thrown an exception. */
+    public boolean hasFailed() {
+        return hasFailed;
     }
 
     /** The pause after a hash that keeps hashing to a small share of the time, also on a host with many groups. */
@@ -199,6 +205,7 @@ public final class StateHasher {
             open.forEach(this::close);
             loops.apply().execute(lifecycle.guard(() -> {
                 isHashing = false;
+                hasFailed = result.isEmpty();
                 lastDuration = loops.apply().nanoTime() - begunAt;
                 taker.release();
                 done.accept(result.filter(any -> restores == restoresBefore));

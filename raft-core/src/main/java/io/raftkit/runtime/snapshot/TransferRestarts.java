@@ -57,7 +57,8 @@ final class TransferRestarts {
         return Optional.of(new Risk(
                 Risk.Kind.OTHER,
                 settings + " does not catch up: newer snapshots have restarted its transfer " + restarts
-                        + " times. Reduce the writes and pause backups until it has caught up. Or raise transferLogBytes and"
-                        + " snapshotSendBytesPerSecond on the other members, and give their disks room for that log"));
+                        + " times. Reduce the writes and pause backups until it has caught up. Or raise"
+                        + " transferLogBytes and snapshotSendBytesPerSecond on the other members, and give their"
+                        + " disks room for that log"));
     }
 }

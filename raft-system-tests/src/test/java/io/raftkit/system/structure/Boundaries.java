@@ -45,7 +45,10 @@ public final class Boundaries {
     static final Set<String> RELEASED_LEAKS =
             Set.of("io.raftkit.testkit.files.CrashFileSystem shows io.raftkit.testkit.files.CrashProvider");
 
-    /** Two types of {@code spi} have their inside in store, against the order of the layers. A host shares syncs. */
+    /**
+     * Two types of {@code spi} have their inside in store, against the order of the layers. A host shares its syncs.
+     * {@code StateCommitter} also reads a constant of {@code DiskSpace}, which the compiler inlines.
+     */
     static final Set<String> USES_OF_STORE = Set.of(
             "io.raftkit.host.FirstMemberFiles uses io.raftkit.store.SharedSync",
             "io.raftkit.spi.BlockingLogStore uses io.raftkit.store.DiskWorker",
