@@ -21,7 +21,8 @@ final class LoadLimit {
     private int answersBefore;
 
     LoadLimit(Duration requestTimeout, long now) {
-        this.periodNanos = Math.min(LONGEST_PERIOD.toNanos(), requestTimeout.toNanos() / 4);
+        // The limit grows only if a round trip is shorter than the period.
+        this.periodNanos = Math.min(LONGEST_PERIOD.toNanos(), requestTimeout.toNanos() / 2);
         this.periodBegunAt = now;
     }
 

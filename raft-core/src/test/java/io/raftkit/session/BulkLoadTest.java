@@ -54,7 +54,7 @@ class BulkLoadTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 10, 1100", "1, 120, 1100", "8, 10, 3000"})
+    @CsvSource({"1, 1, 600", "1, 10, 1100", "1, 120, 1100", "8, 10, 3000"})
     void loadersThatStartInTurnKeepTheStateMachineBusyAndItsQueueShort(int loaders, int timeoutSeconds, int maxMillis)
             throws InterruptedException {
         List<ClientSession> sessions = new ArrayList<>();
@@ -88,6 +88,16 @@ class BulkLoadTest {
         load(List.of(open(2)), 4);
 
         assertThat(sent).isGreaterThan(10_000);
+    }
+
+    @Test
+    void loadSpeedsUpIfARoundTripTakesAThirdOfTheTimeout() throws InterruptedException {
+        perRow = Duration.ofNanos(10_000);
+        roundTrip = Duration.ofMillis(333);
+
+        load(List.of(open(1)), 6);
+
+        assertThat(sent).isGreaterThan(5_000);
     }
 
     @Test
