@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** A store with two snapshots, on a volume that has no room for a third. */
 class SmallVolumeTest {
-    private static final int SIZE = 10_000;
+    private static final int SIZE = SnapshotFormat.CHUNK_BYTES + 100; // a transfer stores only whole chunks
     private static final byte[] STATE = state(SIZE);
 
     private final CrashFileSystem files = CrashFileSystem.create();
@@ -90,6 +90,16 @@ class SmallVolumeTest {
         store.saveCheckpoint(target -> target.write(STATE));
         files.limit(files.used() + SIZE);
         store.begin(metadata(3)).close();
+        assertThat(directory.resolve("checkpoint")).exists();
+    }
+
+    @Test
+    void aResumedTransferNeedsRoomOnlyForItsRest() throws IOException {
+        files.limit(Long.MAX_VALUE);
+        receive(3).close();
+        store.saveCheckpoint(target -> target.write(STATE));
+        files.limit(files.used() + SIZE / 4);
+        store.receive(store.incomplete().orElseThrow()).close();
         assertThat(directory.resolve("checkpoint")).exists();
     }
 
