@@ -76,6 +76,7 @@ class HostServerIT {
         assertThat(send("GET /sum")).isEqualTo("200 host /sum");
         assertThat(send("GET /metrics"))
                 .contains("raftkit_groups{node='n1',role='leader'} 1.0", "jvm_")
+                .containsPattern("raftkit_disk_free_bytes\\S* [1-9]")
                 .doesNotContain("group='");
         assertThat(send("GET /ui")).contains("Find a group").doesNotContain("innerHTML", "http://");
     }

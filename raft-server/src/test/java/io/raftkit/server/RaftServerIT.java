@@ -413,6 +413,7 @@ class RaftServerIT {
         RaftServer joined = start(member(2, 2).join(members.get(0)).http(":0"));
         await(() -> joined.node().status().configuration().voters().size() == 2);
         assertThat(add(joined)).isEqualTo(2);
+        assertThat(send(joined, "GET", "/metrics").join()).containsPattern("raftkit_disk_free_bytes\\S* [1-9]");
         leader.node()
                 .administration()
                 .transferLeadership(NodeId.of("n1"))
