@@ -43,6 +43,7 @@ class LargeStateTest {
 
     private final VirtualCluster cluster = new VirtualCluster();
     private final Map<String, Log> logs = new HashMap<>();
+    private final Map<String, SnapshotStore> stores = new HashMap<>();
     private RaftConfig config = RaftConfig.DEFAULTS;
     private OptionalLong usableBytes = OptionalLong.of(10L << 30);
     private boolean isOnDisk;
@@ -84,7 +85,7 @@ class LargeStateTest {
     }
 
     private RaftNode start(String id) {
-        SnapshotStore memory = new MemorySnapshotStore();
+        SnapshotStore memory = stores.computeIfAbsent(id, any -> new MemorySnapshotStore());
         SnapshotStore snapshots = (SnapshotStore) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {SnapshotStore.class, Verifiable.class},
@@ -272,6 +273,20 @@ class LargeStateTest {
         propose(1, 1);
         pass(2);
         assertThat(risks(cluster.leader())).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"60, 0", "30, 1"})
+    void theLogFromBeforeARestartIsARiskOnlyIfSpaceIsCritical(int sparePercent, int expected) {
+        spareBytes = SIZE * sparePercent / 100;
+        begin(RaftConfig.builder(), SIZE);
+        pass(7);
+        assertThat(risks(cluster.leader())).isEmpty();
+        String id = cluster.leaderId();
+        cluster.stop(id);
+        RaftNode restarted = start(id);
+        pass(7);
+        assertThat(risks(restarted)).hasSize(expected);
     }
 
     @ParameterizedTest

@@ -37,6 +37,9 @@ final class SnapshotSpace {
     private volatile long compactedAt;
     private volatile long logBytes;
 
+    /** Whether the log may have entries that {@link #logBytes} lacks, because this process has not applied them. */
+    private volatile boolean hasUncountedLog;
+
     /** The last measurement since the last compaction. */
     private volatile @Nullable SnapshotRoom room;
 
@@ -91,10 +94,17 @@ final class SnapshotSpace {
     void written() {
         measure();
         awaitCompaction();
+        hasUncountedLog = false;
+    }
+
+    /** Until the next snapshot, only a critical lack of space is a risk: the size of the log is unknown. */
+    void restored() {
+        hasUncountedLog = true;
+        awaitCompaction();
     }
 
     /** Suspends the measurements, which would find segments that no longer count as deletable. */
-    void awaitCompaction() {
+    private void awaitCompaction() {
         compactedAt = bulk.nanoTime() + COMPACTION_NANOS;
         room = null;
         measureLater();
@@ -118,11 +128,15 @@ final class SnapshotSpace {
         if (now == null || !now.plus(-now.reserveBytes() / 4).isShort()) {
             isAtRisk = false;
             early.risks().end(SUBJECT);
-        } else if (now.plus(logBytes + settings.limits().sharedLogBytes()).isShort()) {
+        } else if (lacksSpace(now.plus(logBytes + settings.limits().sharedLogBytes()))) {
             isAtRisk = true;
             early.risks().begin(SUBJECT, Risk.Kind.OTHER, describe(now));
         }
         return isAtRisk;
+    }
+
+    private boolean lacksSpace(SnapshotRoom withoutLog) {
+        return hasUncountedLog ? withoutLog.isCritical() : withoutLog.isShort();
     }
 
     private String describe(SnapshotRoom now) {
