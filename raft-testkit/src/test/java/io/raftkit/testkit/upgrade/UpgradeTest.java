@@ -20,7 +20,9 @@ import java.io.InputStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
@@ -206,6 +208,31 @@ class UpgradeTest {
             }
         }
         Upgrade.of(sample(version(1, Fixed::new)), version(2, Fixed::new)).run();
+    }
+
+    @Test
+    void queriesMayFailOnceTheirEntriesHaveExpiredButNotAlways() {
+        class Cache extends Alarms {
+            @Override
+            public Bytes apply(ApplyContext context, Bytes command) {
+                return super.apply(context, command.equals(RING) ? RING : in(Duration.ofMinutes(10)));
+            }
+
+            /** The last digit of a deadline serves as the key of its entry. */
+            @Override
+            public Bytes query(Bytes query) {
+                if (query.length() > 0
+                        && pending.stream().noneMatch(at -> at.toString().endsWith(query.toUtf8()))) {
+                    throw new NoSuchElementException();
+                }
+                return query;
+            }
+        }
+        var first = version(1, Cache::new).queries(random -> Bytes.utf8("7"));
+        Upgrade.of(first, first).run();
+
+        var mute = version(1, Cache::new).queries(random -> Bytes.utf8("no digit"));
+        assertThatThrownBy(() -> sample(mute)).hasMessageContaining("every query fails");
     }
 
     @Test

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the first result of each entry and the first answer to each query, and compares all later ones with them. */
@@ -74,6 +75,12 @@ public final class Journal {
     long nextDeadline() {
         long index = effects.isEmpty() ? 0 : effects.lastKey();
         return Math.min(deadline(oldTimers.get(index)), deadline(newTimers.get(index)));
+    }
+
+    /** Whether either version has ever had a timer. */
+    boolean hasHadTimers() {
+        return Stream.concat(oldTimers.values().stream(), newTimers.values().stream())
+                .anyMatch(next -> next.timer() != null);
     }
 
     private static long deadline(@Nullable NextTimer next) {

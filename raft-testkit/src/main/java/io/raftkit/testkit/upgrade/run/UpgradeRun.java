@@ -59,6 +59,7 @@ public final class UpgradeRun {
     private final Set<Bytes> newQueries = new TreeSet<>();
     private final List<String> steps = new ArrayList<>();
     private boolean isUpgraded;
+    private boolean wasEverAnswered;
 
     private UpgradeRun(String name, Version before, Version after, Conditions conditions) {
         this.title = name + " (" + conditions + ")";
@@ -108,6 +109,7 @@ public final class UpgradeRun {
         try (servers) {
             try {
                 scenario.run();
+                requireAnswer(wasEverAnswered);
                 return new Ending(journal, null);
             } catch (Refusal e) {
                 AssertionError refusal = report(e);
@@ -390,7 +392,14 @@ public final class UpgradeRun {
             }
         }
         journal.requireAgreement();
-        if (journal.answers().stream().allMatch(answer -> answer.outputs().isEmpty())) {
+        boolean isAnswered =
+                journal.answers().stream().anyMatch(answer -> !answer.outputs().isEmpty());
+        wasEverAnswered |= isAnswered;
+        requireAnswer(isAnswered || journal.hasHadTimers()); // all queried entries may have expired
+    }
+
+    private static void requireAnswer(boolean isAnswered) {
+        if (!isAnswered) {
             throw new AssertionError("every query fails, so states cannot be compared: draw valid ones");
         }
     }
