@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.error.StorageException;
 import io.raftkit.fixtures.BareSnapshotStore;
+import io.raftkit.fixtures.Text;
 import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeHealth;
@@ -51,6 +52,22 @@ class SnapshotOutageTest {
     private int intactCopy;
 
     private @Nullable Snapshot intact;
+
+    /** Makes the snapshots of n3 differ from the others', as the order of a hash map may. */
+    private String padding = "";
+
+    private final class Padded extends Text {
+        @Override
+        public Capture capture() {
+            return Bytes.utf8(text() + padding)::writeTo;
+        }
+
+        @Override
+        public void restore(InputStream source) throws IOException {
+            super.restore(source);
+            replace(text().strip());
+        }
+    }
 
     private final SnapshotStore remote = new BareSnapshotStore() {
         @Override
@@ -99,7 +116,7 @@ class SnapshotOutageTest {
     private void start(String id) {
         cluster.start(
                 id,
-                builder -> (id.equals("n3") ? builder.snapshots(remote) : builder)
+                builder -> (id.equals("n3") ? builder.snapshots(remote).stateMachine(new Padded()) : builder)
                         .members(IDS.stream().map(VirtualCluster::endpoint).toList())
                         .config(RaftConfig.builder().trailingEntries(0).build()));
     }
@@ -203,6 +220,25 @@ class SnapshotOutageTest {
         cluster.pass(Duration.ofSeconds(70));
 
         assertThat(cluster.text(n3().query(Bytes.EMPTY))).isEqualTo("a");
+    }
+
+    @Test
+    void otherBytesAtTheSameIndexAreNotFetchedButALaterSnapshotIs() {
+        padding = " ";
+        IDS.forEach(id -> cluster.get(cluster.node(id).snapshot()));
+        cluster.stop("n3");
+        fault = Fault.OPEN;
+        intactCopy = 1;
+        start("n3");
+
+        cluster.pass(Duration.ofSeconds(30));
+        assertThat(n3().failure()).isEmpty();
+        assertThat(copies).isZero();
+
+        write("b");
+        cluster.pass(Duration.ofSeconds(40));
+        assertThat(copies).isOne();
+        assertThat(cluster.text(n3().query(Bytes.EMPTY))).isEqualTo("ab");
     }
 
     @Test

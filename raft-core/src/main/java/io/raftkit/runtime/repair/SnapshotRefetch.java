@@ -140,7 +140,6 @@ public final class SnapshotRefetch {
 
         void begin() {
             try {
-
                 minIndex = replacer.newestOwnIndex();
                 LOG.info("{} still cannot open its snapshot, and asks {} for another copy", settings, source);
                 receiver.forgetReceived(); // only the leader can supply a snapshot that is ahead of the log
