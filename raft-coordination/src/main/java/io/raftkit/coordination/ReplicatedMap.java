@@ -286,7 +286,8 @@ public final class ReplicatedMap<V> {
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     "the value in the map " + name + " was not replaced, because a field would be lost."
-                            + " Upgrade this process, or drop the field with put(): " + e.getMessage(),
+                            + " If the field is new, upgrade this process. If you have removed it, name it in"
+                            + " @JsonIgnoreProperties, or drop it with put(): " + e.getMessage(),
                     e);
         }
     }
@@ -308,7 +309,10 @@ public final class ReplicatedMap<V> {
             return value(written.slice(1));
         } catch (IllegalArgumentException e) {
             String message = "the change was applied, but the former value cannot be decoded: " + e.getMessage();
-            throw isDone(written) ? new IllegalArgumentException(message, e) : e;
+            // The application may catch a subclass that its codec throws.
+            throw isDone(written) && e.getClass() == IllegalArgumentException.class
+                    ? new IllegalArgumentException(message, e)
+                    : e;
         }
     }
 

@@ -30,6 +30,9 @@ class ChangedCodecTest {
 
         @Override
         public Integer decodeEarlier(Bytes encoded) {
+            if (encoded.toUtf8().equals("?")) {
+                throw new IllegalArgumentException("not a number");
+            }
             return Integer.valueOf(encoded.toUtf8().replaceAll(",.*", ""));
         }
     }
@@ -113,10 +116,17 @@ class ChangedCodecTest {
 
     @Test
     void writeOverAnUnreadableValueSaysWhetherItWasApplied() {
-        machines.get(earlier.putAsync("k", "six"));
+        machines.get(earlier.putAsync("k", "?"));
 
         assertThatThrownBy(() -> machines.get(map.putIfAbsentAsync("k", 8))).hasMessageNotContaining("applied");
         assertThatThrownBy(() -> machines.get(map.putAsync("k", 8))).hasMessageContaining("was applied");
         assertThat(machines.get(map.getAsync("k"))).contains(8);
+    }
+
+    @Test
+    void exceptionOfTheCodecKeepsItsClass() {
+        machines.get(earlier.putAsync("k", "six"));
+
+        assertThatThrownBy(() -> machines.get(map.putAsync("k", 8))).hasCauseInstanceOf(NumberFormatException.class);
     }
 }

@@ -171,13 +171,17 @@ public final class TypedClient<C, Q, R> implements AutoCloseable {
                 if (index > 0) {
                     break;
                 }
-                throw e instanceof IllegalArgumentException ? undecodable("an event of entry " + entry.index(), e) : e;
+                throw undecodable("an event of entry " + entry.index(), e);
             }
         }
         return new Indexed<>(index, Collections.unmodifiableList(events));
     }
 
-    private static IllegalArgumentException undecodable(String subject, RuntimeException cause) {
+    /** Leaves an exception of the codec's own class unchanged, because the application may catch that class. */
+    private static RuntimeException undecodable(String subject, RuntimeException cause) {
+        if (cause.getClass() != IllegalArgumentException.class) {
+            return cause;
+        }
         return new IllegalArgumentException(
                 subject + " cannot be decoded. Upgrade this client, or correct its codec: " + cause.getMessage(),
                 cause);

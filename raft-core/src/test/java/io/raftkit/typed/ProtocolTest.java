@@ -21,6 +21,10 @@ import org.junit.jupiter.api.Test;
 
 /** A bank whose commands are records. */
 class ProtocolTest {
+    private static final Codec<String> REFUSING = Codec.of(Bytes::utf8, bytes -> {
+        throw new NumberFormatException();
+    });
+
     sealed interface Command {
         record Deposit(String account, long amount) implements Command {}
 
@@ -136,5 +140,14 @@ class ProtocolTest {
                 .cause()
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContainingAll("entry " + (start + 3), "Upgrade this client");
+        assertThatThrownBy(() -> get(client.events(start, REFUSING))).hasCauseInstanceOf(NumberFormatException.class);
+    }
+
+    @Test
+    void exceptionOfTheResultCodecKeepsItsClass() {
+        var client = get(new Protocol<>(BANK.commands(), Codec.TEXT, REFUSING).connect(node));
+
+        assertThatThrownBy(() -> get(client.propose(new Command.Deposit("alice", 5))))
+                .hasCauseInstanceOf(NumberFormatException.class);
     }
 }
