@@ -70,7 +70,7 @@ final class Divergence extends Feature {
         if (swarm.members(group).size() > 1
                 && swarm.members(group).stream().allMatch(Replica::isCorrect)
                 && !swarm.exempts(Exemption.DELAYED_ALARM, swarm.has(FeatureKind.VARYING_RESULTS))) {
-            new PromisedAlarm(swarm, group, outvotesByResults()).check();
+            PromisedAlarm.check(swarm, group, outvotesByResults());
         }
     }
 

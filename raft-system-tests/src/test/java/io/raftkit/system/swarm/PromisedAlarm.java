@@ -23,7 +23,7 @@ final class PromisedAlarm {
     private final boolean isExact;
     private final boolean mustBeOutvoted;
 
-    PromisedAlarm(Swarm swarm, Group group, boolean outvotesByResults) {
+    private PromisedAlarm(Swarm swarm, Group group, boolean outvotesByResults) {
         this.swarm = swarm;
         this.group = group;
         this.random = swarm.newRandom();
@@ -38,11 +38,12 @@ final class PromisedAlarm {
                 (isExact || isRepeatable || outvotesByResults) && (voters.size() >= 3 || !voters.contains(odd.id()));
     }
 
-    void check() {
-        swarm.operator.differences.compareData(group); // ends earlier decisions, as the runbook's last step does
+    static void check(Swarm swarm, Group group, boolean outvotesByResults) { swarm.operator.differences.compareData(group); // ends earlier decisions, as the runbook's last step does
         swarm.operator.makeHealthy();
-        enterCommonRun();
-        boolean isMajorityWrong = mustBeOutvoted && random.nextBoolean();
+        enterCommonRun(swarm, group); // a removed member may rejoin meanwhile
+new PromisedAlarm(swarm, group, outvotesByResults).diverge(); }
+
+private void diverge() { boolean isMajorityWrong = mustBeOutvoted && random.nextBoolean();
         swarm.operator.whileAway(() -> {
             (isMajorityWrong ? others : List.of(odd)).forEach(member -> member.failsNextCommand = true);
             swarm.world().note((isMajorityWrong ? others : odd) + " will apply the next command wrongly");
@@ -74,7 +75,7 @@ final class PromisedAlarm {
     }
 
     /** Writes in steps that all members follow, so that none skips entries by a snapshot. */
-    private void enterCommonRun() {
+    private static void enterCommonRun(Swarm swarm, Group group) {
         long start = (group.commitIndex() / Divergence.RUN + 1) * Divergence.RUN + 1;
         while (group.commitIndex() < start) {
             swarm.commit(group, (int) Math.max(1, start - group.commitIndex() - 2));
