@@ -199,7 +199,7 @@ class StateHashTest {
         String firstJson = "{\"by\":\"0\"}";
         List<Capture> captures = new ArrayList<>();
         List<DescribedState.Value> declared = new ArrayList<>();
-        for (char part : parts.toCharArray()) {
+        for (int part : parts.chars().toArray()) {
             if (part == 'o' || part == '=') {
                 captures.add(Bytes.utf8(part == 'o' ? "locks" : firstJson)::writeTo);
                 continue;

@@ -38,12 +38,15 @@ final class PromisedAlarm {
                 (isExact || isRepeatable || outvotesByResults) && (voters.size() >= 3 || !voters.contains(odd.id()));
     }
 
-    static void check(Swarm swarm, Group group, boolean outvotesByResults) { swarm.operator.differences.compareData(group); // ends earlier decisions, as the runbook's last step does
+    static void check(Swarm swarm, Group group, boolean outvotesByResults) {
+        swarm.operator.differences.compareData(group); // ends earlier decisions, as the runbook's last step does
         swarm.operator.makeHealthy();
         enterCommonRun(swarm, group); // a removed member may rejoin meanwhile
-new PromisedAlarm(swarm, group, outvotesByResults).diverge(); }
+        new PromisedAlarm(swarm, group, outvotesByResults).diverge();
+    }
 
-private void diverge() { boolean isMajorityWrong = mustBeOutvoted && random.nextBoolean();
+    private void diverge() {
+        boolean isMajorityWrong = mustBeOutvoted && random.nextBoolean();
         swarm.operator.whileAway(() -> {
             (isMajorityWrong ? others : List.of(odd)).forEach(member -> member.failsNextCommand = true);
             swarm.world().note((isMajorityWrong ? others : odd) + " will apply the next command wrongly");
