@@ -114,6 +114,7 @@ class LostResultsTest {
                 .run();
     }
 
+    @SuppressWarnings("JUnitMethodInvoked") // the contract is under test
     private static void checkContract(Codec<Result> results, String command, String query) {
         new StateMachineContract() {
             @Override

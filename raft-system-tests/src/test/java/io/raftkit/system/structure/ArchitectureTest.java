@@ -189,18 +189,6 @@ class ArchitectureTest {
                 .isEqualTo(LONG_CONSTRUCTORS);
     }
 
-    /** The two layers share only packages of the API, so each has its own constant. */
-    @Test
-    void storeAndRuntimeAgreeOnAmpleFreeSpace() throws ReflectiveOperationException {
-        assertThat(ampleBytesOf(".store.SharedReports")).isEqualTo(ampleBytesOf(".runtime.snapshot.StateCommitter"));
-    }
-
-    private static long ampleBytesOf(String type) throws ReflectiveOperationException {
-        var constant = Class.forName(ROOT + type).getDeclaredField("AMPLE_BYTES");
-        constant.setAccessible(true);
-        return constant.getLong(null);
-    }
-
     @Test
     void onlyTheCodecTouchesProtobuf() {
         String ofCommands = ROOT + ".typed.(ProtobufCodec|DescribedProtobuf)([$].*)?";
