@@ -28,6 +28,9 @@ final class SnapshotSpace {
     /** The time for a log store to delete the segments behind a new snapshot. */
     private static final long COMPACTION_NANOS = 5_000_000_000L;
 
+    /** The most that a log store adds to an entry, which it may have written as a batch of its own. */
+    private static final long FRAME_BYTES = 128;
+
     private final SnapshotRoom.@Nullable Source store;
     private final DiskPolicy disk;
     private final NodeSettings settings;
@@ -83,8 +86,8 @@ final class SnapshotSpace {
     }
 
     /** Records how much of the log compactions can delete, and the length of the state in the last snapshot. */
-    void logChanged(long deletableBytes, long snapshotBytes) {
-        logBytes = deletableBytes;
+    void logChanged(long deletableBytes, long bytesPerEntry, long snapshotBytes) {
+        logBytes = deletableBytes + deletableBytes / bytesPerEntry * FRAME_BYTES;
         if (snapshotBytes > 0 && disk.lacksRoomFor(2 * snapshotBytes)) {
             measureLater();
         }
