@@ -49,8 +49,13 @@ final class VersionRepair {
                         .allMatch(member -> swarm.application.releaseOn(member.id()) == swarm.application.latest)
                 && swarm.members(group).stream()
                         .flatMap(member -> member.node().stream())
-                        .anyMatch(node ->
-                                node.health().cause() == NodeHealth.Cause.BEHIND || DivergenceRepair.isOutvoted(node));
+                        .anyMatch(VersionRepair::needsSnapshot);
+    }
+
+    private static boolean needsSnapshot(RaftNode node) {
+        return node.health().cause() == NodeHealth.Cause.BEHIND
+                || node.health().reason().contains("is rebuilding its state")
+                || DivergenceRepair.isOutvoted(node);
     }
 
     /** Takes a snapshot. If a rollout has paused snapshots, continues the rollout, as the refusal advises. */
