@@ -278,7 +278,7 @@ class LargeStateTest {
     @ParameterizedTest
     @CsvSource({"60, 0", "30, 1"})
     void theLogFromBeforeARestartIsARiskOnlyIfSpaceIsCritical(int sparePercent, int expected) {
-        spareBytes = SIZE * sparePercent / 100;
+        spareBytes = (long) SIZE * sparePercent / 100;
         begin(RaftConfig.builder(), SIZE);
         pass(7);
         assertThat(risks(cluster.leader())).isEmpty();

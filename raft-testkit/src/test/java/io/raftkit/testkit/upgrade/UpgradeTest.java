@@ -218,7 +218,7 @@ class UpgradeTest {
                 return super.apply(context, command.equals(RING) ? RING : in(Duration.ofMinutes(10)));
             }
 
-            /** The last digit of a deadline serves as the key of its entry. */
+            // The last digit of a deadline serves as the key of its entry.
             @Override
             public Bytes query(Bytes query) {
                 if (query.length() > 0
