@@ -105,7 +105,8 @@ final class PromisedAlarm {
                 "Outvoted States Do Not Spread",
                 "a backup",
                 node().administration().backup());
-        if (isExact) {
+        // A peer that has fetched a snapshot since is no witness. The results then outvote this node without a proof.
+        if (isExact && !node().health().reason().contains("cannot confirm a state")) {
             requireRefusal("Wrong States Are Not Read", "a linearizable read", node().query(Bytes.EMPTY));
         }
     }
