@@ -39,6 +39,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class SmallDiskRun {
     private static final int ROUNDS = 4;
+
+    /** Compaction often keeps up, so a run goes on until a disk has been full while a voter was down. */
+    private static final int MAX_ROUNDS = 12;
+
     private static final int BURSTS = 40;
     private static final int MAX_TIMEOUTS = 300;
     private static final int LEADER_CHANGES = 5;
@@ -128,7 +132,7 @@ final class SmallDiskRun {
         if (stateBytes > 0) {
             writeSteadily();
         }
-        for (int round = 0; round < ROUNDS; round++) {
+        for (int round = 0; round < (wasFullWithoutVoter ? ROUNDS : MAX_ROUNDS); round++) {
             fillDisk();
             requireWrites();
             nodes.forEach(SimulatedNode::start);
