@@ -47,3 +47,22 @@ jobs:
           restore-keys: releases-${{ hashFiles('.ci/stages/releases', 'raft-system-tests/released/renamed.txt') }}-
       - run: git config --global --add safe.directory "$PWD"
       - run: .ci/run ${{ matrix.stage }}
+
+  # The README's commands. The stages need Debian.
+  laptop:
+    name: ${{ matrix.os }}
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [windows-latest, macos-latest]
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: mvn --batch-mode --no-transfer-progress --fail-at-end verify
+      - run: java -jar raft-examples/target/raft-examples.jar demo
