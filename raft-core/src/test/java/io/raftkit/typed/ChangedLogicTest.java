@@ -375,6 +375,40 @@ class ChangedLogicTest extends DepositVersions {
         assertAllHave(15);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void stopAfterAFailedSnapshotSavesACheckpointOnlyIfTheStoreHasDeletedTheOldOne(boolean isDeleted) {
+        beginAlone();
+        cluster.get(cluster.node("n1").snapshot());
+        propose("n1", ONCE, "1");
+        AtomicBoolean isFull = new AtomicBoolean(true);
+        wrapper = machine -> new ForwardingStateMachine(machine) {
+            @Override
+            public Capture capture() {
+                if (!isFull.get()) {
+                    return super.capture();
+                }
+                return target -> {
+                    throw new IOException("the disk is full");
+                };
+            }
+        };
+        roll(TWICE, 2);
+        propose("n1", TWICE, "5");
+        assertThat(store("n1").openCheckpoint()).isPresent();
+        if (isDeleted) {
+            store("n1").deleteCheckpoint(); // as FileSnapshotStore does to make room for the snapshot
+        }
+        isFull.set(false);
+        cluster.stop("n1");
+        assertThat(store("n1").list()).hasSize(1);
+
+        startAll(TWICE, isDeleted ? 3 : 2);
+        cluster.await(() -> cluster.node("n1").health().isReady());
+
+        assertAllHave(21);
+    }
+
     @Test
     void rebuildDeletesTheCheckpoint() {
         begin(ONCE, "10");
