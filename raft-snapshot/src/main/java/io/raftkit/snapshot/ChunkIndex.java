@@ -6,7 +6,6 @@ import java.util.Arrays;
 final class ChunkIndex {
     private static final int FIRST = 16;
 
-    private final long begin;
     private long[] positions = new long[FIRST];
     private int[] lengths = new int[FIRST];
     private int[] crcs = new int[FIRST];
@@ -15,7 +14,6 @@ final class ChunkIndex {
 
     /** An empty index; the first chunk will be at {@code begin}. */
     ChunkIndex(long begin) {
-        this.begin = begin;
         this.end = begin;
     }
 
@@ -48,11 +46,6 @@ final class ChunkIndex {
 
     int crc(int chunk) {
         return crcs[chunk];
-    }
-
-    /** The position of the first chunk. */
-    long begin() {
-        return begin;
     }
 
     /** The position after the last chunk. */

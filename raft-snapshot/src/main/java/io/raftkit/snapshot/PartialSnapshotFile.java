@@ -94,10 +94,6 @@ final class PartialSnapshotFile implements SnapshotStore.Partial, LinkedFiles.Us
         }
     }
 
-    Path path() {
-        return partial;
-    }
-
     @Override
     public boolean uses(Path directory) {
         return output.state().uses(directory);

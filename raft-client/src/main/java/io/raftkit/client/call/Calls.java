@@ -131,11 +131,6 @@ public final class Calls {
         servers.client().pendingBytes().addAndGet(-call.bytes());
     }
 
-    /** The bytes that this group's calls have reserved through {@link #admit}. */
-    long pendingBytes() {
-        return pendingBytes.get();
-    }
-
     private static boolean isLimited(Call call) {
         return !call.isWatch() && call.session() == Call.NO_SESSION;
     }

@@ -60,11 +60,6 @@ public final class SharedLimits {
         return inFlight.computeIfAbsent(peer, unused -> new SharedBudget(maxInFlightBytes));
     }
 
-    /** The bytes that count against {@code memoryBytes}. */
-    public long memoryBytes() {
-        return requests.used() + inboxes.used() + logTails.used() + events.used();
-    }
-
     /** The bytes in flight to all peers. */
     public long inFlightBytes() {
         return inFlight.values().stream().mapToLong(SharedBudget::used).sum();

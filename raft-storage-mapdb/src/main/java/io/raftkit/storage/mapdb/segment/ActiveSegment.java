@@ -134,11 +134,6 @@ public final class ActiveSegment {
         return Math.toIntExact(at);
     }
 
-    /** Length of the last batch. */
-    public int lastLength() {
-        return lastLength;
-    }
-
     /**
      * Deletes one of the {@link SpareFiles} if disk space is short. If there are none, zero-fills a piece of the next
      * segment's file, once this segment is half full.
