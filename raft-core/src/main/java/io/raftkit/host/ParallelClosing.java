@@ -21,15 +21,15 @@ final class ParallelClosing {
     private static final Duration MAX_CLOSING_TIME = Duration.ofMinutes(5);
     private static final int MAX_THREADS = 64;
 
-    /** A caller that holds a lock writes checkpoints alone for the {@code checkpointTimeout} divided by this. */
-    private static final int HEAD_START_DIVISOR = 5;
+    /** The progress of a caller that writes checkpoints alone is checked this often per {@code checkpointTimeout}. */
+    private static final int PERIODS = 5;
 
     private final Queue<Runnable> open;
     private final AtomicInteger remaining;
     private final CompletableFuture<Void> allClosed = new CompletableFuture<>();
     private @Nullable RuntimeException firstFailure;
 
-    private ParallelClosing(List<Runnable> tasks) {
+    ParallelClosing(List<Runnable> tasks) {
         open = new ConcurrentLinkedQueue<>(tasks);
         remaining = new AtomicInteger(tasks.size());
     }
@@ -64,8 +64,8 @@ final class ParallelClosing {
 
     /**
      * Closes nodes whose state machines may need a lock that the caller holds. Whether they do is unknown, so the
-     * caller takes and releases all captures. Writing a capture takes the longest and rarely needs that lock, so
-     * workers help with it unless the caller is done soon.
+     * caller takes and releases all captures. It also writes them, and workers help only if it would not finish in
+     * time: a worker whose capture needs that lock loses its checkpoint.
      */
     private static void closeLocked(List<NodeRuntime> nodes, Closing closing, EventLoops loops, EventLoop loop) {
         long begun = loop.nanoTime();
@@ -74,14 +74,25 @@ final class ParallelClosing {
         ParallelClosing writes =
                 new ParallelClosing(rests.stream().map(NodeRuntime.Rest::write).toList());
         rests.stream()
-                .mapToLong(rest -> rest.timeout().toNanos() / HEAD_START_DIVISOR)
-                .filter(headStart -> headStart > 0)
+                .mapToLong(rest -> rest.timeout().toNanos() / PERIODS)
+                .filter(period -> period > 0)
                 .min()
-                .ifPresent(headStart -> loop.schedule(
-                        Math.max(0, begun + headStart - loop.nanoTime()),
-                        () -> writes.startWorkers(loop, writes.open.size())));
+                .ifPresent(period -> writes.helpIfLate(loop, begun, period, PERIODS - 1));
         closing.run(() -> writes.finish(loops));
         rests.forEach(rest -> closing.run(rest.finish()));
+    }
+
+    /** Starts workers at the end of a period whose rate would not complete the tasks in the later periods. */
+    void helpIfLate(EventLoop loop, long begun, long period, int laterPeriods) {
+        int before = remaining.get();
+        loop.schedule(Math.max(0, begun + period - loop.nanoTime()), () -> {
+            int left = remaining.get();
+            if ((before - left) * laterPeriods < left) {
+                startWorkers(loop, open.size());
+            } else if (left > 0) {
+                helpIfLate(loop, begun + period, period, laterPeriods - 1);
+            }
+        });
     }
 
     private void startWorkers(EventLoop loop, int count) {
@@ -90,7 +101,7 @@ final class ParallelClosing {
         }
     }
 
-    private void finish(EventLoops loops) {
+    void finish(EventLoops loops) {
         work(); // the caller works too, because in a simulation it cannot wait for workers
         if (remaining.get() > 0) {
             loops.await(allClosed, MAX_CLOSING_TIME);
