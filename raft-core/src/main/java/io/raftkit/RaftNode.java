@@ -124,6 +124,11 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
         return monitor.isSpareIn(status().configuration());
     }
 
+    /** Whether this node runs, but is not ready because its state has diverged from that of a majority. */
+    public boolean isOutvoted() {
+        return monitor.isOutvoted();
+    }
+
     /** Whether this node runs a new application version, has caught up, and is waiting for {@link #confirmVersion}. */
     public boolean awaitsConfirmation() {
         return monitor.awaitsConfirmation();

@@ -111,9 +111,10 @@ public final class NodeMonitor {
                 : started.healthCheck().of(started.status());
     }
 
-    /** Whether the node's state has diverged from that of a majority. */
+    /** See {@code RaftNode.isOutvoted}. */
     public boolean isOutvoted() {
-        return started().healthCheck().isOutvoted();
+        NodeComponent started = node.get();
+        return started != null && lifecycle.isRunning() && started.healthCheck().isOutvoted();
     }
 
     /** See {@code RaftNode.toleratedFailures}. */

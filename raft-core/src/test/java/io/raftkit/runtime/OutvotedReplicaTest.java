@@ -217,6 +217,8 @@ class OutvotedReplicaTest {
 
         assertThat(rebuilt).isCompletedExceptionally();
         assertThat(health("n3").reason()).contains("n3 is outvoted");
+        assertThat(cluster.node("n3").isOutvoted()).isTrue();
+        assertThat(cluster.node("n1").isOutvoted()).isFalse();
     }
 
     @Test

@@ -156,7 +156,9 @@ class RaftServerIT {
         assertThat(send(server, "GET", "/health/serving").join()).startsWith("200 ");
         assertThat(send(server, "GET", "/metrics").join()).contains("raftkit_", "jvm_");
         assertThat(send(server, "GET", "/ui").join()).contains("<canvas");
-        assertThat(send(server, "GET", "/ui/nodes/n1").join()).contains("\"stages\"");
+        assertThat(send(server, "GET", "/ui/nodes/n1").join())
+                .contains("\"stages\"", "\"members\":[\"n1\"]")
+                .contains("\"voters\":[\"n1\"]", "\"outvoted\":false", "\"filesDeleted\":false");
         assertThat(send(server, "POST", "/snapshot").join()).startsWith("200 up to entry");
     }
 

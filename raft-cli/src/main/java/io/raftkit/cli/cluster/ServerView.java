@@ -18,6 +18,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +39,7 @@ public record ServerView(
         @Nullable Details details) {
     /**
      * What a server reports about itself. Servers of earlier releases leave out the nullable parts, and {@code members}
-     * is available only over HTTP.
+     * is available only over HTTP. {@code facts} are the JSON fields that only {@link NodeViews} reads.
      */
     record Details(
             @Nullable String leader,
@@ -47,7 +49,7 @@ public record ServerView(
             @Nullable InForce inForce,
             @Nullable Release release,
             List<Risk> risks,
-            boolean isSpare) {}
+            Map<String, ?> facts) {}
 
     record Log(
             @Nullable Long term,
@@ -87,7 +89,7 @@ public record ServerView(
                         levels.application()),
                 versions == null ? null : release(versions),
                 risks,
-                isSpare);
+                isSpare ? Map.of("spare", true) : Map.of());
         return new ServerView(
                 status.role().name().toLowerCase(Locale.ROOT).replace('_', '-'),
                 report.health().reason(),
@@ -126,7 +128,9 @@ public record ServerView(
                 view.has("clusterId") ? inForce : null,
                 view.has("version") ? release : null,
                 RiskSummary.parse(view),
-                view.path("spare").asBoolean());
+                Stream.of("spare", "voters", "outvoted", "filesDeleted")
+                        .filter(view::hasNonNull)
+                        .collect(Collectors.toMap(field -> field, view::path)));
         return new ServerView(
                 view.path("role").textValue(),
                 view.path("reason").asText(),
@@ -199,8 +203,8 @@ public record ServerView(
         view.put("reason", reason);
         putIfKnown(view, "cause", details == null ? null : details.cause());
         putIfKnown(view, "members", details == null ? null : details.members());
-        if (details != null && details.isSpare()) {
-            view.put("spare", true);
+        if (details != null) {
+            details.facts().forEach((field, value) -> putIfKnown(view, field, value));
         }
         putIfKnown(view, "connected", isRunning() ? connected : null);
         InForce inForce = details == null ? null : details.inForce();

@@ -125,7 +125,7 @@ class MemberCommandTest {
 
     private static Map<String, ServerView> learner(String id, String problem) {
         var log = new ServerView.Log(1L, 1L, 1L, 1L);
-        var details = new ServerView.Details("n1", log, null, null, null, null, List.of(), false);
+        var details = new ServerView.Details("n1", log, null, null, null, null, List.of(), Map.of());
         return Map.of(id, new ServerView("learner", problem, List.of(), null, details));
     }
 
@@ -161,7 +161,7 @@ class MemberCommandTest {
 
     private static ServerView server(String role, long applied, String cause, String... connected) {
         var log = new ServerView.Log(1L, 1L, 1L, applied);
-        var details = new ServerView.Details("n1", log, cause, null, null, null, List.of(), false);
+        var details = new ServerView.Details("n1", log, cause, null, null, null, List.of(), Map.of());
         return new ServerView(role, cause.equals("none") ? "" : cause, List.of(connected), null, details);
     }
 

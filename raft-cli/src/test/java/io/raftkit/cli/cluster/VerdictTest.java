@@ -182,6 +182,39 @@ class VerdictTest {
         assertThat(objection(damaged, "b", 0)).isEmpty();
     }
 
+    private static String objectionToB(Map<String, ?> ofC) {
+        return objection(overHttp(voters("a", "b", "c"), ofC), "b", 0);
+    }
+
+    @Test
+    void outvotedIsReadFromThePhraseOnlyWithoutTheField() {
+        assertThat(objectionToB(Map.of("reason", OUTVOTED))).contains("outvoted");
+        assertThat(objectionToB(Map.of("outvoted", true))).contains("outvoted");
+        assertThat(objectionToB(Map.of("reason", OUTVOTED, "outvoted", false))).isEmpty();
+    }
+
+    @Test
+    void deletedFilesAreReadFromThePhraseOnlyWithoutTheField() {
+        var risks =
+                List.of(Map.of("kind", "damage", "description", "1.seg was deleted or replaced while its log is open"));
+
+        assertThat(objectionToB(Map.of("risks", risks))).contains("in trouble: c");
+        assertThat(objectionToB(Map.of("filesDeleted", true))).contains("in trouble: c");
+        assertThat(objectionToB(Map.of("risks", risks, "filesDeleted", false))).isEmpty();
+    }
+
+    @Test
+    void votersAreReadFromTheBracketsOnlyWithoutTheField() {
+        Map<String, Object> leader = new TreeMap<>(Map.of("role", "leader", "members", List.of("a", "b (learner)")));
+        assertThat(overHttp(voters("a"), leader).toleratedFailures()).hasValue(0);
+
+        leader.put("members", List.of("a", "b"));
+        assertThat(overHttp(voters("a"), leader).text()).contains("different voters");
+
+        leader.put("voters", List.of("a"));
+        assertThat(overHttp(voters("a"), leader).toleratedFailures()).hasValue(0);
+    }
+
     @Test
     void votersThatLagAndLearnersDoNotCount() {
         Configuration withLearner = voters("a", "b").with(Member.joining(Endpoint.parse("c=c:1"), Suffrage.LEARNER));

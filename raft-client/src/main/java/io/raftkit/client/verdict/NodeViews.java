@@ -12,9 +12,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The members of one cluster, as {@code GET /ui/nodes/ID} describes them. Earlier releases leave out some fields.
+ * Phrases are read only if the field is absent: before 0.7.0, and in a view that was built from the client port.
  *
  * @param views the parsed answers by id. A member that could not be asked, but is connected to another member, has that
  *     member's id in the field {@code seenBy}
@@ -69,11 +71,10 @@ public record NodeViews(Map<String, Map<?, ?>> views) {
     }
 
     private static boolean hasVotersOf(Configuration configuration, Map<?, ?> view) {
-        return texts(view, "members").stream()
-                .filter(member -> !member.contains("(")) // non-voters have their suffrage in brackets
-                .map(NodeId::of)
-                .collect(Collectors.toSet())
-                .equals(configuration.voters());
+        Stream<String> voters = view.containsKey("voters")
+                ? texts(view, "voters").stream()
+                : texts(view, "members").stream().filter(member -> !member.contains("(")); // as in "n4 (learner)"
+        return voters.map(NodeId::of).collect(Collectors.toSet()).equals(configuration.voters());
     }
 
     private Map<NodeId, Report> reports() {
@@ -90,17 +91,17 @@ public record NodeViews(Map<String, Map<?, ?>> views) {
                 view.containsKey("seenBy")
                         ? State.NOT_ASKED
                         : State.of(text(view, "role").equals("newcomer"), text(view, "cause"), reason),
-                ReplicaFacts.saysOutvoted(reason),
+                view.get("outvoted") instanceof Boolean isOutvoted ? isOutvoted : ReplicaFacts.saysOutvoted(reason),
                 leader.isEmpty() ? null : NodeId.of(leader),
                 number(view, "term"),
                 number(view, "committed"),
                 number(view, "applied"),
                 other -> connected.contains(other.value()),
                 text(view, "spare").equals("true"),
-                hasDeletedFiles(view));
+                view.get("filesDeleted") instanceof Boolean areDeleted ? areDeleted : saysFilesDeleted(view));
     }
 
-    private static boolean hasDeletedFiles(Map<?, ?> view) {
+    private static boolean saysFilesDeleted(Map<?, ?> view) {
         return view.get("risks") instanceof List<?> risks
                 && risks.stream()
                         .anyMatch(each ->

@@ -6,7 +6,10 @@ import io.raftkit.RaftNode;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeGauges;
 import io.raftkit.model.NodeHealth;
+import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.Risk;
+import io.raftkit.phrases.Phrase;
 import io.raftkit.server.routes.StatusDocument;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,7 +53,13 @@ public final class NodeView {
         view.put("matches", matches);
         view.put("stages", stages(node, registry));
         view.putAll(StatusDocument.versions(status.configuration(), node));
-        view.put("risks", StatusDocument.risks(node.risks()));
+        List<Risk> risks = node.risks();
+        view.put("risks", StatusDocument.risks(risks));
+        view.put(
+                "voters",
+                status.configuration().voters().stream().map(NodeId::value).toList());
+        view.put("outvoted", node.isOutvoted());
+        view.put("filesDeleted", risks.stream().map(Risk::description).anyMatch(Phrase.FILES_DELETED::isIn));
         return view;
     }
 
