@@ -39,8 +39,6 @@ final class LeaderSearch {
 
     private final @Nullable Suffrage joinAs;
 
-    boolean rejoinsAfterRemoval;
-
     private int timeouts;
     private boolean isSearching;
 
@@ -108,7 +106,7 @@ final class LeaderSearch {
     void timedOut() {
         repeatsJoin = isJoinLost;
         isJoinLost = false;
-        boolean isDue = ++timeouts % TIMEOUTS_PER_SEARCH == 0 || repeatsJoin || rejoinsAfterRemoval;
+        boolean isDue = ++timeouts % TIMEOUTS_PER_SEARCH == 0 || repeatsJoin || server.settings.rejoinsAfterRemoval();
         if (isDue && isNeeded()) {
             isSearching = true;
             newestIndex = 0;
@@ -121,7 +119,7 @@ final class LeaderSearch {
     }
 
     private boolean mayJoinAgain() {
-        return rejoinsAfterRemoval || unconfirmedJoinIndex() > 0;
+        return server.settings.rejoinsAfterRemoval() || unconfirmedJoinIndex() > 0;
     }
 
     /**
@@ -190,7 +188,7 @@ final class LeaderSearch {
     private boolean asksToJoin() {
         boolean leaderDecides =
                 server.quiescence.hasHost() && server.commitIndex() < admittingIndex && !server.knowsItsRemoval();
-        return mayJoinAgain() && (rejoinsAfterRemoval || repeatsJoin || leaderDecides);
+        return mayJoinAgain() && (server.settings.rejoinsAfterRemoval() || repeatsJoin || leaderDecides);
     }
 
     /**

@@ -21,9 +21,9 @@ final class LocalLevels {
     private int versionLimit = Integer.MAX_VALUE;
     private List<NodeId> awaited = List.of();
 
-    LocalLevels(Levels supported) {
+    LocalLevels(Levels supported, boolean withholdsVersion) {
         this.supported = supported;
-        this.declared = supported;
+        this.declared = withholdsVersion ? new Levels(supported.features(), 0) : supported;
     }
 
     Levels supported() {
@@ -41,10 +41,6 @@ final class LocalLevels {
 
     private Levels limited(Levels levels) {
         return levels.application() > versionLimit ? new Levels(levels.features(), versionLimit) : levels;
-    }
-
-    void withholdVersion() {
-        declared = new Levels(supported.features(), 0);
     }
 
     void limitVersion(int highest) {

@@ -160,7 +160,7 @@ final class Newcomer extends Role {
     Role onDeadline() {
         introduceAt = server.now() + nextPause();
         introduceToAll();
-        boolean rejoins = server.search.rejoinsAfterRemoval && !foreign.equals(ClusterId.NONE);
+        boolean rejoins = server.settings.rejoinsAfterRemoval() && !foreign.equals(ClusterId.NONE);
         if ((hasLostData || rejoins) && request == null && introductions++ % INTRODUCTIONS_PER_REQUEST == 0) {
             askToReturn();
         }
@@ -183,7 +183,8 @@ final class Newcomer extends Role {
         List<NodeId> others = others();
         if (!others.isEmpty()) {
             int next = introductions / INTRODUCTIONS_PER_REQUEST % others.size();
-            server.outbox.send(others.get(next), server.search.request(members, !server.search.rejoinsAfterRemoval));
+            server.outbox.send(
+                    others.get(next), server.search.request(members, !server.settings.rejoinsAfterRemoval()));
         }
     }
 

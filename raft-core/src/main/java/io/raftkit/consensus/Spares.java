@@ -31,7 +31,7 @@ final class Spares {
     Spares(Server server, Followers followers) {
         this.server = server;
         this.followers = followers;
-        this.policy = server.memberPolicy;
+        this.policy = server.settings.memberPolicy();
         this.failureDetector = new FailureDetector(server, followers);
     }
 

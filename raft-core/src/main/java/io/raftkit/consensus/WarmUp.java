@@ -8,7 +8,7 @@ final class WarmUp {
     private static final long NANOS = 60_000_000_000L;
 
     /** Shorter logs need no warm-up: there is little to replay, and the other servers' JVMs are still cold too. */
-    static final long MIN_ENTRIES = 100_000;
+    private static final long MIN_ENTRIES = 100_000;
 
     private long endsAt = Long.MIN_VALUE;
     private long entries;
@@ -22,6 +22,6 @@ final class WarmUp {
     }
 
     boolean isUnderWay(Server observer) {
-        return entries >= observer.warmUpEntries && observer.now() < endsAt;
+        return entries >= MIN_ENTRIES / observer.settings.thresholdDivisor() && observer.now() < endsAt;
     }
 }

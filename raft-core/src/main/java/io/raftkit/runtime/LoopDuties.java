@@ -14,6 +14,7 @@ import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.QuietTime;
 import io.raftkit.runtime.repair.StateRebuild;
 import io.raftkit.runtime.replication.Replicator;
+import io.raftkit.runtime.version.Rollout;
 import io.raftkit.spi.EventLoop;
 import jakarta.inject.Inject;
 
@@ -70,13 +71,14 @@ final class LoopDuties {
         }
     }
 
-    void onTick() {
+    void onTick(Rollout rollout) {
         gauges.measure(core, raft.nanoTime());
+        core.awaitDeclarations(rollout.awaitedByLeader(core.status(0)));
         comparison.tick(core, raft.nanoTime());
         rebuild.repairDamage();
     }
 
-    void afterInputs() {
+    void afterInputs(Rollout rollout) {
         log.dropFromHeap(Math.min(applier.lastApplied(), replicator.acknowledgedByActiveFollowers()));
         status.publish();
         NodeStatus latest = status.ofLastTurn();
@@ -85,6 +87,7 @@ final class LoopDuties {
         watch.writing(core.isWriting());
         if (core.isQuiet()) {
             gauges.measure(core, raft.nanoTime());
+            core.awaitDeclarations(rollout.awaitedByLeader(core.status(0)));
         }
     }
 }

@@ -39,6 +39,7 @@ import io.raftkit.runtime.timer.LeaderTimers;
 import io.raftkit.runtime.upgrade.SchemaCheck;
 import io.raftkit.runtime.upgrade.VersionCheck;
 import io.raftkit.runtime.upgrade.VersionDeclarer;
+import io.raftkit.runtime.version.LocalSchemas;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -90,6 +91,8 @@ interface NodeComponent extends StartedNode {
     Scrubber scrubber();
 
     VersionCheck versionCheck();
+
+    LocalSchemas schemas();
 
     SchemaCheck schemaCheck();
 

@@ -25,8 +25,8 @@ class FailureDetectorTest {
                 .log(1, 1, 1)
                 .compactedTo(3)
                 .snapshot("3@1", withSpare)
-                .start()
-                .uses(MemberPolicy.NONE.withKeepVoters(3).withReplaceAfter(Duration.ofSeconds(10)));
+                .uses(MemberPolicy.NONE.withKeepVoters(3).withReplaceAfter(Duration.ofSeconds(10)))
+                .start();
         core.wins();
         core.commitsWith(N2, N4);
         return core;

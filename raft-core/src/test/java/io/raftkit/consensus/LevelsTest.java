@@ -126,7 +126,7 @@ class LevelsTest {
     void aLeaderThatWithholdsItsVersionRaisesOnlyTheFeatures() {
         Levels newest = new Levels(Levels.NEWEST, 3);
         TestCore leader =
-                TestCore.of(3).understands(newest).start().withholdsVersion().leads();
+                TestCore.of(3).understands(newest).withholdsVersion().start().leads();
         leader.receives(N2, understands(N2, newest, false));
         leader.receives(N3, understands(N3, newest, false));
         leader.after(100).ticks();
@@ -146,7 +146,8 @@ class LevelsTest {
     @Test
     void aFollowerReplicatesButReportsNoVersionUntilItIsReleased() {
         Levels newest = new Levels(Levels.NEWEST, 3);
-        TestCore follower = TestCore.of(3).understands(newest).start().withholdsVersion();
+        TestCore follower =
+                TestCore.of(3).understands(newest).withholdsVersion().start();
         assertThat(reportedBy(follower)).isEqualTo(new Levels(Levels.NEWEST, 0));
 
         follower.steps(new Input.VersionReleased());

@@ -75,6 +75,8 @@ final class TestCore {
         private Incarnation incarnation = Given.incarnation("n1");
         private @Nullable Incarnation former;
         private long draw;
+        private boolean withholdsVersion;
+        private MemberPolicy policy = MemberPolicy.NONE;
         private List<Endpoint> known;
         private @Nullable Suffrage joinAs;
         private String address = "";
@@ -180,10 +182,21 @@ final class TestCore {
             return this;
         }
 
+        Setup withholdsVersion() {
+            withholdsVersion = true;
+            return this;
+        }
+
+        Setup uses(MemberPolicy value) {
+            policy = value;
+            return this;
+        }
+
         /** Starts the server and performs the effects of recovery. */
         TestCore start() {
             RecoveredState state = new RecoveredState(recovered(), snapshot, known, joinAs, address, levels, beats);
-            TestCore started = new TestCore(RaftCore.recover(N1, config, state, () -> draw, START), members, START);
+            CoreSettings settings = new CoreSettings(config, policy, withholdsVersion, false, 1);
+            TestCore started = new TestCore(RaftCore.recover(N1, settings, state, () -> draw, START), members, START);
             started.recovery = started.ticks();
             return started;
         }
@@ -206,16 +219,6 @@ final class TestCore {
             scan.hardState(hardState == null ? new HardState(lastTerm, null) : hardState);
             return scan.finish();
         }
-    }
-
-    TestCore withholdsVersion() {
-        core.withholdVersion();
-        return this;
-    }
-
-    TestCore uses(MemberPolicy policy) {
-        core.use(policy);
-        return this;
     }
 
     /** The effects of recovery. */

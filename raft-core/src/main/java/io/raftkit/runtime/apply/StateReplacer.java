@@ -107,7 +107,7 @@ public final class StateReplacer {
     }
 
     /** Restores the {@link Checkpoint} instead of the node's {@code own} snapshot, if any. Returns whether it did. */
-    boolean startsFromCheckpoint(@Nullable Snapshot own, Runnable resume) {
+    boolean tryRestoreCheckpoint(@Nullable Snapshot own, Runnable resume) {
         if (cursor.lastApplied() > 0
                 || hasTriedCheckpoint
                 || checkpoint.usableIndex() <= (own == null ? 0 : own.index())) {
@@ -146,7 +146,7 @@ public final class StateReplacer {
         }
         if (cursor.lastApplied() == 0 && restorer.resumes(snapshot)) {
             continueAfter(snapshot, snapshot.index(), resume);
-        } else if (!restorer.isOwn(snapshot) || !startsFromCheckpoint(snapshot, resume)) {
+        } else if (!restorer.isOwn(snapshot) || !tryRestoreCheckpoint(snapshot, resume)) {
             replaceState(snapshot, !restorer.isOwn(snapshot), resume);
         }
     }

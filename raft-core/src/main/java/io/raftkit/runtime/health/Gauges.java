@@ -98,10 +98,7 @@ public final class Gauges {
         growth.sample(now, lastIndex);
     }
 
-    /**
-     * Records the log's length, the uncommitted bytes and the followers' progress, and tells the core whose version
-     * declarations to await. On the raft loop.
-     */
+    /** Records the log's length, the uncommitted bytes and the followers' progress. On the raft loop. */
     public void measure(RaftCore core, long now) {
         NodeStatus status = core.status(0);
         long lastIndex = status.lastIndex();
@@ -109,7 +106,6 @@ public final class Gauges {
         uncommittedBytes = core.uncommittedBytes();
         List<RaftCore.Replica> replicas = core.followers();
         memberRisks.measure(status.configuration().levels(), replicas, now);
-        core.awaitDeclarations(memberRisks.awaited(status));
         measured = new Measured(
                 now,
                 replicas.stream().map(each -> follower(each, lastIndex, now)).toList(),

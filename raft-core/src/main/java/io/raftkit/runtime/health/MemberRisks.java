@@ -5,7 +5,6 @@ import io.raftkit.model.Configuration;
 import io.raftkit.model.Levels;
 import io.raftkit.model.NodeGauges;
 import io.raftkit.model.NodeId;
-import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Risk;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
@@ -135,15 +134,6 @@ public final class MemberRisks {
             }
         }
         return risks;
-    }
-
-    /**
-     * The members that have not declared this node's version yet. Empty unless this node is the leader and keeps spare
-     * learners to replace voters ({@code keepVoters} is set).
-     */
-    List<NodeId> awaited(NodeStatus status) {
-        boolean removesSpares = status.isLeader() && settings.memberPolicy().keepVoters() > 0;
-        return removesSpares ? rollout.awaited(status.configuration()) : List.of();
     }
 
     /**

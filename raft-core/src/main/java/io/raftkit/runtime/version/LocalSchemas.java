@@ -1,13 +1,12 @@
 package io.raftkit.runtime.version;
 
+import io.raftkit.runtime.node.Risks;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
-import io.raftkit.model.Risk;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
-import io.raftkit.runtime.node.Risks;
 import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.shapes.Change;
 import io.raftkit.shapes.CommandProbe;
@@ -41,6 +40,7 @@ public final class LocalSchemas {
     private final StateMachine machine;
     private final List<Layer> layers = new ArrayList<>();
     private final Declaration declaration;
+    private @Nullable String setupRisk;
 
     @Inject
     LocalSchemas(ApplicationState application, NodeSettings settings, Peers peers, Risks risks) {
@@ -52,11 +52,8 @@ public final class LocalSchemas {
         this.declaration = fits ? whole : new Declaration(whole.version(), List.of());
         if (!fits) {
             layers.clear();
-            risks.begin(
-                    "shapes",
-                    Risk.Kind.SETUP,
-                    settings + " cannot check upgrades: the schemas of its types have " + bytes
-                            + " bytes. Raise the limit of the transport (maxFrameBytes) on all servers");
+            setupRisk = settings + " cannot check upgrades: the schemas of its types have " + bytes
+                    + " bytes. Raise the limit of the transport (maxFrameBytes) on all servers";
         }
     }
 
@@ -88,6 +85,11 @@ public final class LocalSchemas {
 
     public Declaration declaration() {
         return declaration;
+    }
+
+    /** A warning if the schemas are too large to be declared. */
+    public Optional<String> setupRisk() {
+        return Optional.ofNullable(setupRisk);
     }
 
     /** Whether any state machine provides schemas. */

@@ -348,6 +348,12 @@ public final class Rollout {
         return isAheadOf(configuration) ? view.all().lacking(own::equals, configuration) : List.of();
     }
 
+    /** The {@link #awaited} members if this node leads and keeps spares ({@code keepVoters}); otherwise none. */
+    public List<NodeId> awaitedByLeader(NodeStatus status) {
+        boolean removesSpares = status.isLeader() && settings.memberPolicy().keepVoters() > 0;
+        return removesSpares ? awaited(status.configuration()) : List.of();
+    }
+
     /** A risk that explains why this node's version is not active yet; empty if the leader reports the reason. */
     public Optional<Risk> risk(Configuration configuration) {
         Declarations all = view.all();
