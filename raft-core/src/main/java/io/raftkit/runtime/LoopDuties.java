@@ -29,6 +29,7 @@ final class LoopDuties {
     private final Applier applier;
     private final Replicator replicator;
     private final Gauges gauges;
+    private final Rollout rollout;
     private final ReplicaComparison comparison;
     private final StateRebuild rebuild;
     private final QuietTime quiet;
@@ -45,6 +46,7 @@ final class LoopDuties {
             Applier applier,
             Replicator replicator,
             Gauges gauges,
+            Rollout rollout,
             ReplicaComparison comparison,
             StateRebuild rebuild,
             QuietTime quiet,
@@ -58,6 +60,7 @@ final class LoopDuties {
         this.applier = applier;
         this.replicator = replicator;
         this.gauges = gauges;
+        this.rollout = rollout;
         this.comparison = comparison;
         this.rebuild = rebuild;
         this.quiet = quiet;
@@ -71,14 +74,14 @@ final class LoopDuties {
         }
     }
 
-    void onTick(Rollout rollout) {
+    void onTick() {
         gauges.measure(core, raft.nanoTime());
         core.awaitDeclarations(rollout.awaitedByLeader(core.status(0)));
         comparison.tick(core, raft.nanoTime());
         rebuild.repairDamage();
     }
 
-    void afterInputs(Rollout rollout) {
+    void afterInputs() {
         log.dropFromHeap(Math.min(applier.lastApplied(), replicator.acknowledgedByActiveFollowers()));
         status.publish();
         NodeStatus latest = status.ofLastTurn();

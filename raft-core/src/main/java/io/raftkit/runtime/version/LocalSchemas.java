@@ -1,6 +1,5 @@
 package io.raftkit.runtime.version;
 
-import io.raftkit.runtime.node.Risks;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
@@ -43,7 +42,7 @@ public final class LocalSchemas {
     private @Nullable String setupRisk;
 
     @Inject
-    LocalSchemas(ApplicationState application, NodeSettings settings, Peers peers, Risks risks) {
+    LocalSchemas(ApplicationState application, NodeSettings settings, Peers peers) {
         this.machine = application.machine();
         Declaration whole = describe(application, settings.levels().application());
         int bytes =
