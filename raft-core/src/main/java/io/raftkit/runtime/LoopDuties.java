@@ -14,6 +14,7 @@ import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.QuietTime;
 import io.raftkit.runtime.repair.StateRebuild;
 import io.raftkit.runtime.replication.Replicator;
+import io.raftkit.runtime.version.Rollout;
 import io.raftkit.spi.EventLoop;
 import jakarta.inject.Inject;
 
@@ -28,6 +29,7 @@ final class LoopDuties {
     private final Applier applier;
     private final Replicator replicator;
     private final Gauges gauges;
+    private final Rollout rollout;
     private final ReplicaComparison comparison;
     private final StateRebuild rebuild;
     private final QuietTime quiet;
@@ -44,6 +46,7 @@ final class LoopDuties {
             Applier applier,
             Replicator replicator,
             Gauges gauges,
+            Rollout rollout,
             ReplicaComparison comparison,
             StateRebuild rebuild,
             QuietTime quiet,
@@ -57,6 +60,7 @@ final class LoopDuties {
         this.applier = applier;
         this.replicator = replicator;
         this.gauges = gauges;
+        this.rollout = rollout;
         this.comparison = comparison;
         this.rebuild = rebuild;
         this.quiet = quiet;
@@ -72,6 +76,7 @@ final class LoopDuties {
 
     void onTick() {
         gauges.measure(core, raft.nanoTime());
+        core.awaitDeclarations(rollout.awaitedByLeader(core.status(0)));
         comparison.tick(core, raft.nanoTime());
         rebuild.repairDamage();
     }
@@ -85,6 +90,7 @@ final class LoopDuties {
         watch.writing(core.isWriting());
         if (core.isQuiet()) {
             gauges.measure(core, raft.nanoTime());
+            core.awaitDeclarations(rollout.awaitedByLeader(core.status(0)));
         }
     }
 }
