@@ -2,6 +2,7 @@
 module io.raftkit.testkit {
     requires transitive io.raftkit.core;
     requires transitive org.junit.jupiter.api;
+    requires java.management;
     requires org.assertj.core;
 
     exports io.raftkit.testkit.cluster;

@@ -9,6 +9,7 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.management.ManagementFactory;
 import java.lang.ref.Reference;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * A JVM that uses a store until a contract test kills it. Its {@link #report} messages share standard output with the
@@ -28,6 +30,10 @@ final class ChildProcess implements AutoCloseable {
     private static final String MARK = "~raftkit~";
     private static final Pattern REPORT = Pattern.compile(MARK + "(.*)" + MARK);
     private static final FileOutputStream PARENT = new FileOutputStream(FileDescriptor.out);
+
+    /** Excludes agents, debuggers and JMX, whose ports and files the test's JVM holds, and the size of the heap. */
+    private static final Pattern INHERITED =
+            Pattern.compile("-D(?!com\\.sun\\.management)|--add-opens=|--add-exports=|--enable-");
 
     /** The code that a child process runs. Needs a constructor without arguments, and {@code run} must never return. */
     interface Program {
@@ -43,10 +49,12 @@ final class ChildProcess implements AutoCloseable {
     ChildProcess(Class<? extends Program> program, RunnerCheck contract, Path directory, int number)
             throws IOException {
         errors = directory.resolveSibling("errors");
+        Path options = Files.write(directory.resolveSibling("jvm-options"), inheritedOptions());
         process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:+IgnoreUnrecognizedVMOptions",
                         "-XX:TieredStopAtLevel=1", // starts faster; the child lives for less than a second
+                        "@" + options,
                         "-cp",
                         System.getProperty("java.class.path"),
                         ChildProcess.class.getName(),
@@ -59,6 +67,16 @@ final class ChildProcess implements AutoCloseable {
         output = process.inputReader(UTF_8);
         CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .execute(process.toHandle()::destroyForcibly);
+    }
+
+    /** This JVM's options that a store may need, as an argument file: a Windows command line would lose quotes. */
+    private static byte[] inheritedOptions() throws IOException {
+        return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(option -> INHERITED.matcher(option).lookingAt())
+                .map(option -> option.replace("\\", "\\\\").replace("\"", "\\\""))
+                .map(option -> '"' + option.replace("\n", "\\n").replace("\r", "\\r") + "\"\n")
+                .collect(Collectors.joining())
+                .getBytes(System.getProperty("native.encoding"));
     }
 
     /** How many times a test kills a child process at a random moment: the property {@code raftkit.kills}, or 30. */

@@ -34,6 +34,10 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>Extend it in an integration test ({@code *IT}) with a constructor without arguments, because the child process
  * creates an instance, too. {@code -Draftkit.kills=1000} sets the number of kills; the default is 30.
+ *
+ * <p>The child inherits only these options of the test's JVM: {@code -D} (except for JMX), {@code --add-opens},
+ * {@code --add-exports} and {@code --enable-*}. With Maven, put them in {@code argLine}: Surefire sets other properties
+ * after the JVM has started.
  */
 public abstract class LogStoreKillContract extends RunnerCheck {
     static final String NEEDED = "a killed process, and the lock against other processes: see LogStoreKillContract";

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>Extend it in an integration test ({@code *IT}) with a constructor without arguments, because the child process
  * creates an instance, too. {@code -Draftkit.kills=1000} sets the number of kills at random moments; the default is 30.
+ * The child inherits the JVM options that {@link LogStoreKillContract} lists.
  */
 public abstract class SnapshotStoreKillContract extends RunnerCheck {
     private static final int MAX_LIFETIME_MICROS = 300_000;
