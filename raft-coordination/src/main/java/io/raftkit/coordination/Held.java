@@ -233,7 +233,7 @@ public final class Held implements AutoCloseable {
         return connection.forCaller(connection.release(request));
     }
 
-    /** Releases the lock without waiting for the cluster. */
+    /** Releases the lock without waiting for the cluster. To wait, call {@code release().join()}. */
     @Override
     public void close() {
         var unused = hasPendingCallbacks()

@@ -132,7 +132,7 @@ public final class Locks {
             return coordination.await("revoke()", revocation);
         } catch (CompletionException e) {
             if (e.getCause() instanceof TimeoutException late) {
-                throw late;
+                throw Failures.withCaller(late);
             }
             throw e;
         }

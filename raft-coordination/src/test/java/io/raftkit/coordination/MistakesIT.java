@@ -6,8 +6,10 @@ import io.raftkit.error.InvalidRequestException;
 import io.raftkit.fixtures.Echo;
 import io.raftkit.testkit.cluster.TestCluster;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -22,6 +24,20 @@ class MistakesIT {
             assertThatThrownBy(() -> coordination.lock("a").acquireAsync().get(1, TimeUnit.MINUTES))
                     .hasCauseInstanceOf(InvalidRequestException.class)
                     .hasMessageContaining("node.machine(name)");
+        }
+    }
+
+    @Test
+    void failuresOfBlockingCallsShowTheCaller() {
+        try (TestCluster<Echo> cluster = TestCluster.start(1, Echo::new);
+                Coordination coordination = Coordination.on(cluster.leader())) {
+            FencedLock lock = coordination.lock("a");
+            for (ThrowingCallable call : List.<ThrowingCallable>of(
+                    lock::acquire, lock::tryAcquire, lock.asLock()::lock, () -> lock.acquire(Duration.ofMinutes(1)))) {
+                assertThatThrownBy(call)
+                        .isInstanceOf(InvalidRequestException.class)
+                        .hasStackTraceContaining("failuresOfBlockingCallsShowTheCaller");
+            }
         }
     }
 
