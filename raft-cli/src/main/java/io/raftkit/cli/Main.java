@@ -55,7 +55,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
         versionProvider = Main.Version.class,
         footerHeading = "%nExamples:%n",
         footer = {
-            "  raftkit status --server localhost:8000            show the members, through a server's HTTP port",
+            "  raftkit status --server localhost:8001            show the members, through a server's HTTP port",
             "  raftkit status --client n1=:7101,n2=:7102         the same through client ports",
             "  raftkit member --help                             add, remove and replace members",
             "  raftkit group --help                              list, create, move and remove the groups of hosts",
@@ -147,6 +147,9 @@ public final class Main {
         List<String> unknown = command.getUnmatchedArguments();
         String problem = unknown.isEmpty() ? oneLine(String.valueOf(e.getMessage())) : unknown(command, unknown);
         printError(command, problem + "; see '" + name + " --help'");
+        if (arguments.length == 0 && command.getCommandSpec().userObject() instanceof Main) {
+            command.usage(command.getErr());
+        }
         return command.getCommandSpec().exitCodeOnInvalidInput();
     }
 

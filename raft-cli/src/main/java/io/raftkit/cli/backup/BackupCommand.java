@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  raftkit backup backup.raft --server localhost:8000",
+            "  raftkit backup backup.raft --server localhost:8001",
             "  raftkit backup backup.raft --client n1=:7101,n2=:7102,n3=:7103",
             "  raftkit backup orders.raft --group orders-7",
             "  raftkit backup backups/monday --all-groups",

@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import javax.net.ssl.SSLException;
@@ -51,6 +52,12 @@ final class HttpAccess implements ClusterAccess {
     };
 
     private static final int MAX_REASON_BYTES = 4096;
+
+    /** The statuses with which other programs refuse a route. Some check the method or the body before the path. */
+    private static final Set<Integer> UNKNOWN_ROUTE = Set.of(
+            HttpURLConnection.HTTP_NOT_FOUND,
+            HttpURLConnection.HTTP_BAD_METHOD,
+            HttpURLConnection.HTTP_ENTITY_TOO_LARGE);
 
     private final String server;
     private final String token;
@@ -130,11 +137,11 @@ final class HttpAccess implements ClusterAccess {
         private final @Nullable FailureCode code;
         private final String reason;
 
-        Refusal(String server, int status, @Nullable FailureCode code, String reason) {
-            super(server + " refused the request: " + reason.strip());
+        Refusal(String message, int status, @Nullable FailureCode code, String reason) {
+            super(message);
             this.status = status;
             this.code = code;
-            this.reason = reason.strip();
+            this.reason = reason;
         }
     }
 
@@ -153,27 +160,31 @@ final class HttpAccess implements ClusterAccess {
     }
 
     private HttpResponse<String> exchange(String method, String path, byte[] body, Duration limit) throws IOException {
-        HttpRequest.Builder request = HttpRequest.newBuilder(uri(path));
+        HttpResponse<String> response = request(method, uri(path), body, limit);
+        if (response.statusCode() >= HttpURLConnection.HTTP_MULT_CHOICE) {
+            throw refusal(
+                    response.statusCode(),
+                    response.headers().firstValue(FailureCode.HEADER).orElse(null),
+                    response.body());
+        }
+        return response;
+    }
+
+    private HttpResponse<String> request(String method, URI uri, byte[] body, Duration limit) throws IOException {
+        HttpRequest.Builder request = HttpRequest.newBuilder(uri);
         if (!token.isEmpty()) {
             request.header("Authorization", "Bearer " + token);
         }
         try {
-            HttpResponse<String> response = link.client()
+            return link.client()
                     .send(
                             request.method(method, BodyPublishers.ofByteArray(body))
                                     .timeout(limit)
                                     .build(),
                             BodyHandlers.ofString());
-            if (response.statusCode() >= HttpURLConnection.HTTP_MULT_CHOICE) {
-                throw refusal(
-                        response.statusCode(),
-                        response.headers().firstValue(FailureCode.HEADER).orElse(null),
-                        response.body());
-            }
-            return response;
         } catch (ConnectException e) {
             throw noServer(e);
-        } catch (Refusal | HttpTimeoutException e) {
+        } catch (HttpTimeoutException e) {
             throw e;
         } catch (IOException e) {
             throw link.failure(server, e);
@@ -198,11 +209,28 @@ final class HttpAccess implements ClusterAccess {
                 ? codeOfEarlierRelease(reason)
                 : FailureCode.parse(label).orElse(null);
         boolean lacksToken = status == HttpURLConnection.HTTP_UNAUTHORIZED && token.isEmpty();
-        if (code == FailureCode.GROUP_NEEDED) {
-            return new Refusal(server, status, code, "it is a host of groups: name one with --group");
-        }
+        String explained = code == FailureCode.GROUP_NEEDED
+                ? "it is a host of groups: name one with --group"
+                : lacksToken ? "it needs a token: name its file with --token-file" : reason.strip();
+        boolean isForeign = code == null && UNKNOWN_ROUTE.contains(status) && lacksStatus();
         return new Refusal(
-                server, status, code, lacksToken ? "it needs a token: name its file with --token-file" : reason);
+                isForeign ? notRaftKit() : server + " refused the request: " + explained, status, code, explained);
+    }
+
+    /** Tells another program from an earlier release that lacks a route: every release serves {@code /status}. */
+    private boolean lacksStatus() {
+        try {
+            return request("GET", link.uri(server, "/status"), new byte[0], LIMIT)
+                            .statusCode()
+                    == HttpURLConnection.HTTP_NOT_FOUND;
+        } catch (IOException e) {
+            return false; // the original failure is reported
+        }
+    }
+
+    private String notRaftKit() {
+        return server + " is not a RaftKit server: --server needs the address in a server's setting 'http'"
+                + " (raftkit.coordination.http in Spring Boot). The demo has only a page";
     }
 
     /** Infers the code from the message, because servers before 0.4.0 send no codes. */
@@ -256,7 +284,7 @@ final class HttpAccess implements ClusterAccess {
         if (get("/ui/nodes/" + URLEncoder.encode(id, StandardCharsets.UTF_8)) instanceof ObjectNode view) {
             return ServerView.parse(view);
         }
-        throw new IOException(server + " is not a RaftKit server");
+        throw new IOException(notRaftKit());
     }
 
     /**
@@ -349,9 +377,8 @@ final class HttpAccess implements ClusterAccess {
 
     @Override
     public SnapshotStream backup() throws IOException {
-        return openBackup()
-                .orElseThrow(() -> new IOException(
-                        server + " has no route for backups: if it runs an earlier release of RaftKit, upgrade it"));
+        String tooOld = server + " has no route for backups: if it runs an earlier release of RaftKit, upgrade it";
+        return openBackup().orElseThrow(() -> new IOException(lacksStatus() ? notRaftKit() : tooOld));
     }
 
     /**

@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
 final class HttpLink {
     private static final Pattern SERVER =
             Pattern.compile("(?is)(?:(?<id>[^=]+)=)?(?<scheme>https?)://(?<address>.*?)/?");
+
+    /** The path of a live page. Any other path stays, because it may be the prefix of a reverse proxy. */
+    private static final Pattern PAGE = Pattern.compile("(/groups/[^/]+)?/ui/?([?#].*)?$");
+
     private static final int MAX_PORT = 65535;
     private static final int HTTPS_PORT = 443;
 
@@ -28,13 +32,13 @@ final class HttpLink {
     /**
      * Reads the options.
      *
-     * @param server {@code host:port}, {@code https://host:port} or {@code id=https://host:port}
+     * @param server {@code host:port}, {@code https://host:port} or {@code id=https://host:port}, or a page's URL
      * @param authorities a PEM file of trusted certificate authorities; null for those of the JDK
      */
     HttpLink(String server, @Nullable Path authorities) throws IOException {
         Matcher url = SERVER.matcher(server);
         boolean isUrl = url.matches();
-        first = isUrl ? url.group("address") : server;
+        first = PAGE.matcher(isUrl ? url.group("address") : server).replaceFirst("");
         isSecure = isUrl && url.group("scheme").equalsIgnoreCase("https");
         if (authorities != null && !isSecure) {
             throw new IOException("--tls-trust needs --server https://" + first + ", or --client");

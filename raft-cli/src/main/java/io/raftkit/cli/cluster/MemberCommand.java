@@ -71,17 +71,19 @@ public final class MemberCommand {
     @Command(
             name = "add",
             description = "Adds a member. Start it within an hour, and let it join. It votes once it has caught up.",
-            footer = {"", "Example: raftkit member add 4 localhost:6004"})
+            footer = {"", "Example: raftkit member add n4=localhost:6004"})
     int add(
             @Mixin Cluster to,
-            @Parameters(paramLabel = "ID", description = "The id of the new node.") String id,
-            @Parameters(paramLabel = "HOST:PORT", description = "Its address for other nodes.") String address)
+            @Parameters(paramLabel = "ID", description = "The id of the new node, or ID=HOST:PORT.") String id,
+            @Parameters(paramLabel = "HOST:PORT", arity = "0..1", description = "Its address for other nodes.")
+                    @Nullable
+                    String address)
             throws IOException, InterruptedException {
-        Endpoint member = endpoint(id, address);
+        Endpoint member = endpoint(to, id, address);
         try (ClusterAccess cluster = to.connect()) {
             add(cluster, member, LIMIT, to::progress);
         }
-        to.done("node " + id + " is added: start it and let it join, if it is not running");
+        to.done("node " + member.id() + " is added: start it and let it join, if it is not running");
         return 0;
     }
 
@@ -206,11 +208,13 @@ public final class MemberCommand {
     int replace(
             @Mixin Cluster in,
             @Parameters(paramLabel = "OLD", description = "The id of the member that leaves.") String old,
-            @Parameters(paramLabel = "NEW", description = "The id of the new node.") String id,
-            @Parameters(paramLabel = "HOST:PORT", description = "Its address for other nodes.") String address)
+            @Parameters(paramLabel = "NEW", description = "The id of the new node, or ID=HOST:PORT.") String id,
+            @Parameters(paramLabel = "HOST:PORT", arity = "0..1", description = "Its address for other nodes.")
+                    @Nullable
+                    String address)
             throws IOException, InterruptedException {
         NodeId leaving = parsed(NodeId::of, old);
-        Endpoint member = endpoint(id, address);
+        Endpoint member = endpoint(in, id, address);
         try (ClusterAccess cluster = in.connect()) {
             replace(cluster, leaving, member, in::done);
         }
@@ -256,7 +260,15 @@ public final class MemberCommand {
         return true;
     }
 
-    private static Endpoint endpoint(String id, String address) throws IOException {
+    /** Parses {@code ID HOST:PORT}, or {@code ID=HOST:PORT}. */
+    private static Endpoint endpoint(Cluster options, String id, @Nullable String address) throws IOException {
+        if (address == null) {
+            int separator = id.indexOf('=');
+            if (separator < 0) {
+                throw options.wrongUsage("Missing required parameter: 'HOST:PORT'");
+            }
+            return endpoint(options, id.substring(0, separator), id.substring(separator + 1));
+        }
         NodeId member = parsed(NodeId::of, id);
         if (!parsed(HostPort::parse, address).isReachable()) { // the cluster would accept any text
             throw new IOException(address + ": name a host and port to which other nodes can connect");

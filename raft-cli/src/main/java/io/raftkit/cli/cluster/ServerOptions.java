@@ -44,7 +44,7 @@ public class ServerOptions {
             names = {"-s", "--server"},
             paramLabel = "HOST:PORT",
             defaultValue = "${RAFTKIT_SERVER:-localhost:8001}",
-            description = "The HTTP address of any server, or [ID=]https://HOST:PORT."
+            description = "The HTTP address of any server, the URL of its page, or [ID=]https://HOST:PORT."
                     + " Default: $RAFTKIT_SERVER, or localhost:8001.")
     private String server = "";
 

@@ -1,0 +1,128 @@
+package io.raftkit.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine.Help;
+
+/** The first commands of a new user, against a port that answers unknown paths as Spring Boot does. */
+@Tag("full")
+class FirstStepsIT {
+    private final HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    private final String address = "127.0.0.1:" + server.getAddress().getPort();
+    private final List<String> requests = new CopyOnWriteArrayList<>();
+    private volatile Set<String> paths = Set.of();
+    private volatile int statusOfUnknownPost = 404;
+
+    @TempDir
+    private Path directory;
+
+    FirstStepsIT() throws IOException {
+        server.createContext("/", exchange -> {
+            String path = exchange.getRequestURI().toString();
+            requests.add(path + new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+            int refusal = exchange.getRequestMethod().equals("POST") ? statusOfUnknownPost : 404;
+            byte[] body = (paths.contains(path) ? "{}" : "{\"status\":404,\"error\":\"Not Found\"}").getBytes(UTF_8);
+            exchange.sendResponseHeaders(paths.contains(path) ? 200 : refusal, body.length);
+            exchange.getResponseBody().write(body);
+            exchange.close();
+        });
+        server.start();
+    }
+
+    @AfterEach
+    void stop() {
+        server.stop(0);
+    }
+
+    private void assertRuns(String command, int exitCode, String output) {
+        Tool result = Tool.run(Stream.of((command + " --server " + address).split(" "))
+                .map(word ->
+                        word.equals("FILE") ? directory.resolve("backup.raft").toString() : word)
+                .toArray());
+        assertThat(result.output()).contains(output);
+        assertThat(result.exitCode()).isEqualTo(exitCode);
+    }
+
+    @Test
+    void raftkitAloneListsItsCommandsAndIsWrongUsage() {
+        StringWriter errors = new StringWriter();
+        var raftkit = Main.commandLine()
+                .setColorScheme(Help.defaultColorScheme(Help.Ansi.OFF))
+                .setErr(new PrintWriter(errors));
+        assertThat(raftkit.execute()).isEqualTo(2);
+        assertThat(errors.toString())
+                .startsWith("error: Missing required subcommand")
+                .contains(raftkit.getSubcommands().keySet());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"n4=localhost:6004", "n4 localhost:6004"})
+    void newMemberHasTwoForms(String member) {
+        paths = Set.of("/members");
+        assertRuns("member add " + member, 0, "node n4 is added");
+        assertThat(requests).containsExactly("/members{\"id\":\"n4\",\"addr\":\"localhost:6004\"}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"member add", "member replace n3"})
+    void newMemberNeedsAReachableAddress(String command) {
+        assertRuns(command + " n4", 2, "Missing required parameter: 'HOST:PORT'");
+        assertRuns(command + " n4=localhost:0", 1, "localhost:0");
+        assertThat(requests).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "http://@/ui, ''",
+        "http://@/ui/, ''",
+        "@/ui, ''",
+        "n1=http://@/ui?a=b#c, ''",
+        "http://@/groups/a/ui, ''",
+        "http://@/proxy/ui, /proxy",
+        "http://@/gui, /gui"
+    })
+    void serverMayBeTheUrlOfAPage(String url, String prefix) {
+        paths = Set.of(prefix + "/members/n4");
+        Tool result = Tool.run("member", "remove", "n4", "--server", url.replace("@", address));
+        assertThat(result.exitCode()).as(result.output()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"status", "member list", "member remove n4", "backup FILE", "snapshot take", "group list"})
+    void anotherProgramIsNotARaftKitServer(String command) {
+        assertRuns(command, 1, address + " is not a RaftKit server");
+    }
+
+    /** The demo's page accepts no body. */
+    @ParameterizedTest
+    @ValueSource(ints = {405, 413})
+    void anotherProgramMayRefuseTheMethodOrBodyFirst(int status) {
+        statusOfUnknownPost = status;
+        assertRuns("member add n4 localhost:6004", 1, address + " is not a RaftKit server");
+    }
+
+    @Test
+    void earlierReleaseWithoutARouteIsARaftKitServer() {
+        paths = Set.of("/status");
+        assertRuns("backup FILE", 1, "has no route for backups");
+        assertRuns("member readmit n3", 1, "refused the request");
+    }
+}
