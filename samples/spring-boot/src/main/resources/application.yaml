@@ -13,6 +13,7 @@ raftkit:
     id: n${instance}
     members: n1=127.0.0.1:7001, n2=127.0.0.1:7002, n3=127.0.0.1:7003
     directory: data/n${instance} # must persist across restarts
+    http: 127.0.0.1:800${instance} # for the raftkit command
 
 instance: 1
 

@@ -7,6 +7,8 @@ import io.raftkit.client.ClientOptions;
 import io.raftkit.client.RaftClient;
 import io.raftkit.coordination.Coordination;
 import io.raftkit.error.RaftException;
+import io.raftkit.error.StorageException;
+import io.raftkit.error.TransportException;
 import io.raftkit.server.RaftServer;
 import io.raftkit.server.RaftServerBuilder;
 import io.raftkit.spi.StateMachine;
@@ -19,6 +21,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 /** The node in this process, or the client of other nodes, with the {@link Coordination} that uses it. */
@@ -70,8 +73,17 @@ final class ClusterLink implements AutoCloseable {
         } catch (SetupException e) {
             throw e;
         } catch (IllegalArgumentException | RaftException e) {
-            throw new SetupException(String.valueOf(e.getMessage()), e);
+            throw new SetupException(e.getMessage() + adviceForTests(e), e);
         }
+    }
+
+    /** Advice for a port or directory in use. Not given in production, where instances must share their locks. */
+    private static String adviceForTests(RuntimeException failure) {
+        boolean mayBeInUse = failure instanceof TransportException || failure instanceof StorageException;
+        return mayBeInUse && ClassUtils.isPresent("org.springframework.boot.test.context.SpringBootTest", null)
+                ? ". In a @SpringBootTest, set " + SetupException.property("in-memory")
+                        + "=true, because Spring keeps the nodes of earlier contexts running"
+                : "";
     }
 
     /** Creates a client of the nodes in other processes, without waiting for a connection. */

@@ -12,6 +12,7 @@ import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,7 +28,7 @@ public final class CoordinationLockProvider implements ExtensibleLockProvider {
     /** How long unlocking waits for the cluster to confirm the release, which then continues in the background. */
     private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(2);
 
-    private final Leases leases;
+    private final @Nullable Leases leases; // null from a mock, which grants no lease
 
     /** Creates the provider. Create it when the application starts: see {@link Coordination#leases}. */
     public CoordinationLockProvider(Coordination coordination) {
@@ -36,6 +37,9 @@ public final class CoordinationLockProvider implements ExtensibleLockProvider {
 
     @Override
     public Optional<SimpleLock> lock(LockConfiguration wanted) {
+        if (leases == null) {
+            return Optional.empty();
+        }
         return leases.tryAcquire(wanted.getName(), wanted.getLockAtMostFor(), wanted.getLockAtLeastFor())
                 .map(lease -> new LeasedLock(wanted, lease));
     }

@@ -1,6 +1,7 @@
 package io.raftkit.coordination.spring;
 
 import io.raftkit.coordination.Coordination;
+import io.raftkit.coordination.FencedLock;
 import io.raftkit.coordination.ReentrantFencedLock;
 import org.springframework.integration.support.locks.LockRegistry;
 
@@ -23,6 +24,11 @@ public final class CoordinationLockRegistry implements LockRegistry {
      */
     @Override
     public ReentrantFencedLock obtain(Object key) {
-        return coordination.lock(key.toString()).asLock();
+        FencedLock lock = coordination.lock(key.toString());
+        if (lock == null) {
+            throw new IllegalStateException("the Coordination is a mock without the lock " + key + ": stub it, or set "
+                    + SetupException.property("in-memory") + "=true instead of mocking");
+        }
+        return lock.asLock();
     }
 }

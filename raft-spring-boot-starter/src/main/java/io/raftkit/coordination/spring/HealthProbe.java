@@ -2,6 +2,7 @@ package io.raftkit.coordination.spring;
 
 import io.raftkit.RaftNode;
 import io.raftkit.coordination.Coordination;
+import io.raftkit.coordination.Counter;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.server.RaftServer;
 import java.util.LinkedHashMap;
@@ -52,7 +53,11 @@ record HealthProbe(boolean isUp, Map<String, String> details) {
     }
 
     private static HealthProbe read(Coordination coordination) throws InterruptedException {
-        CompletableFuture<?> answer = coordination.counter("health").getAsync();
+        Counter counter = coordination.counter("health");
+        if (counter == null) {
+            return down("the Coordination is a mock");
+        }
+        CompletableFuture<?> answer = counter.getAsync();
         try {
             answer.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             return new HealthProbe(true, Map.of());

@@ -30,7 +30,7 @@ public final class LeaderElection implements SmartLifecycle {
      */
     public record Lost(String name) {}
 
-    private final Leadership leadership;
+    private final @Nullable Leadership leadership; // null from a mock, which never leads
     private final String name;
     private final ApplicationEventPublisher events;
     private volatile @Nullable Candidacy candidacy;
@@ -50,7 +50,7 @@ public final class LeaderElection implements SmartLifecycle {
 
     @Override
     public synchronized void start() {
-        if (candidacy == null) {
+        if (candidacy == null && leadership != null) {
             candidacy = leadership.campaign(new Leadership.Listener() {
                 @Override
                 public void gained(long token) {

@@ -33,7 +33,7 @@ final class SampleInstances implements AutoCloseable {
 
     private final Path jar;
     private final Path work;
-    private final List<Integer> ports = LoopbackPorts.next(2 * ALL.size());
+    private final List<Integer> ports = LoopbackPorts.next(3 * ALL.size());
     private final Map<Integer, Process> processes = new HashMap<>();
     private final HttpClient http = HttpClient.newHttpClient();
 
@@ -56,6 +56,7 @@ final class SampleInstances implements AutoCloseable {
                 jar.toString(),
                 "--instance=" + instance,
                 "--server.port=" + webPort(instance),
+                "--raftkit.coordination.http=" + httpAddress(instance),
                 "--raftkit.coordination.members=" + members));
         command.addAll(List.of(more));
         processes.put(
@@ -66,6 +67,11 @@ final class SampleInstances implements AutoCloseable {
                         .redirectOutput(ProcessBuilder.Redirect.appendTo(
                                 output(instance).toFile()))
                         .start());
+    }
+
+    /** The address for {@code raftkit --server}. */
+    String httpAddress(int instance) {
+        return "127.0.0.1:" + ports.get(2 * ALL.size() + instance - 1);
     }
 
     private int webPort(int instance) {

@@ -3,6 +3,7 @@ package io.raftkit.system.consumers;
 import static io.raftkit.system.consumers.SampleInstances.ALL;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkit.cli.Main;
 import io.raftkit.fixtures.Eventually;
 import io.raftkit.system.consumers.SampleInstances.Run;
 import java.io.IOException;
@@ -47,6 +48,33 @@ class SpringSampleIT {
     /** The manual adds an election to a gap, for which an attempt to lock waits this long. */
     private static final Duration ELECTION = Duration.ofSeconds(10);
 
+    /** Runs with the sample's tests, because only they have Mockito. */
+    private static final String MOCK_TEST = """
+        package com.example.report;
+
+        import static org.assertj.core.api.Assertions.assertThat;
+
+        import io.raftkit.coordination.Coordination;
+        import io.raftkit.coordination.spring.LeaderElection;
+        import org.junit.jupiter.api.Test;
+        import org.springframework.beans.factory.annotation.Autowired;
+        import org.springframework.boot.test.context.SpringBootTest;
+        import org.springframework.test.context.bean.override.mockito.MockitoBean;
+
+        @SpringBootTest({"raftkit.coordination.in-memory=true", "raftkit.coordination.leadership=report"})
+        class MockTest {
+            @MockitoBean
+            Coordination coordination;
+
+            @Test
+            void jobAndElectionTolerateAMock(@Autowired ReportApplication jobs, @Autowired LeaderElection election)
+                    throws Exception {
+                jobs.report();
+                assertThat(election.isLeader()).isFalse();
+            }
+        }
+        """;
+
     static List<String> versions() {
         return List.of("3.5.16", "4.2.0");
     }
@@ -73,7 +101,7 @@ class SpringSampleIT {
             </project>
             """.formatted(modules));
         String printed = Consumers.maven().run(DIRECTORY, "package", "-DargLine=-XX:TieredStopAtLevel=1");
-        assertThat(printed.lines().filter(line -> line.endsWith("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0")))
+        assertThat(printed.lines().filter(line -> line.endsWith("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0")))
                 .hasSameSizeAs(versions());
     }
 
@@ -84,6 +112,7 @@ class SpringSampleIT {
                 SeparateMaven.write(project.resolve(SAMPLE.relativize(file)), Files.readString(file));
             }
         }
+        SeparateMaven.write(project.resolve("src/test/java/com/example/report/MockTest.java"), MOCK_TEST);
         String pom = Files.readString(SAMPLE.resolve("pom.xml"));
         assertThat(pom).contains("<version>" + SeparateMaven.version() + "</version>");
         SeparateMaven.write(
@@ -105,6 +134,7 @@ class SpringSampleIT {
             }
             instances.awaitRunAfter(Instant.now());
             actuatorShowsTheClusterAndChangesNothing(instances);
+            raftkitShowsAndSavesTheCluster(instances, project.resolve("report.raft"));
 
             for (int instance : ALL) {
                 instances.stop(instance);
@@ -224,5 +254,13 @@ class SpringSampleIT {
                         .actuator(2, "raftkit/remove", "{\"target\": \"n3\"}")
                         .body())
                 .isEqualTo("{\"removed\":\"n3\"}");
+    }
+
+    private static void raftkitShowsAndSavesTheCluster(SampleInstances instances, Path backup) {
+        String server = "--server=" + instances.httpAddress(1);
+        Eventually.holds(
+                "all members are healthy", () -> Main.commandLine().execute("status", "--ignore-risks", server) == 0);
+        assertThat(Main.commandLine().execute("backup", backup.toString(), server))
+                .isZero();
     }
 }
