@@ -382,10 +382,12 @@ class ChangedLogicTest extends DepositVersions {
         cluster.get(cluster.node("n1").snapshot());
         propose("n1", ONCE, "1");
         AtomicBoolean isFull = new AtomicBoolean(true);
+        AtomicBoolean isCaptured = new AtomicBoolean();
         wrapper = machine -> new ForwardingStateMachine(machine) {
             @Override
             public Capture capture() {
                 if (!isFull.get()) {
+                    isCaptured.set(true);
                     return super.capture();
                 }
                 return target -> {
@@ -402,6 +404,7 @@ class ChangedLogicTest extends DepositVersions {
         isFull.set(false);
         cluster.stop("n1");
         assertThat(store("n1").list()).hasSize(1);
+        assertThat(isCaptured.get()).isEqualTo(isDeleted);
 
         startAll(TWICE, isDeleted ? 3 : 2);
         cluster.await(() -> cluster.node("n1").health().isReady());
