@@ -112,6 +112,21 @@ class LockedCloseIT {
         });
     }
 
+    /** The captures need more than half of the timeout, but the caller can still save all groups. */
+    @Test
+    void slowCapturesThatNeedTheLockStayWithTheCaller() {
+        AtomicInteger calls = new AtomicInteger();
+        Runnable slowlyLocked = () -> {
+            takeLock();
+            long end = System.nanoTime()
+                    + Duration.ofMillis(calls.getAndIncrement() == 0 ? 2600 : 20)
+                            .toNanos();
+            Eventually.holds("the state is copied", () -> System.nanoTime() - end >= 0);
+        };
+
+        assertLockedHostSavesAll(Duration.ofSeconds(5), slowlyLocked, () -> {});
+    }
+
     private synchronized void takeLock() {}
 
     private void assertLockedHostSavesAll(Duration timeout, Runnable inCaptureAndClose, Runnable inWrite) {

@@ -21,7 +21,7 @@ final class ParallelClosing {
     private static final Duration MAX_CLOSING_TIME = Duration.ofMinutes(5);
     private static final int MAX_THREADS = 64;
 
-    /** The progress of a caller that writes checkpoints alone is checked this often per {@code checkpointTimeout}. */
+    /** The progress of a caller that writes checkpoints alone is checked this often in the remaining time. */
     private static final int PERIODS = 5;
 
     private final Queue<Runnable> open;
@@ -68,16 +68,15 @@ final class ParallelClosing {
      * time: a worker whose capture needs that lock loses its checkpoint.
      */
     private static void closeLocked(List<NodeRuntime> nodes, Closing closing, EventLoops loops, EventLoop loop) {
-        long begun = loop.nanoTime();
         List<NodeRuntime.Rest> rests = new ArrayList<>();
         nodes.forEach(node -> closing.run(() -> rests.add(node.beginClose())));
         ParallelClosing writes =
                 new ParallelClosing(rests.stream().map(NodeRuntime.Rest::write).toList());
         rests.stream()
-                .mapToLong(rest -> rest.timeout().toNanos() / PERIODS)
+                .mapToLong(rest -> rest.nanosLeft().getAsLong() / PERIODS)
                 .filter(period -> period > 0)
                 .min()
-                .ifPresent(period -> writes.helpIfLate(loop, begun, period, PERIODS - 1));
+                .ifPresent(period -> writes.helpIfLate(loop, loop.nanoTime(), period, PERIODS - 1));
         closing.run(() -> writes.finish(loops));
         rests.forEach(rest -> closing.run(rest.finish()));
     }
