@@ -111,6 +111,16 @@ class FirstStepsIT {
         assertRuns(command, 1, address + " is not a RaftKit server");
     }
 
+    @Test
+    void anotherProgramMayAnswerWithItsPage() {
+        server.createContext("/status", exchange -> {
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write("<html></html>".getBytes(UTF_8));
+            exchange.close();
+        });
+        assertRuns("status", 1, address + " is not a RaftKit server");
+    }
+
     /** The demo's page accepts no body. */
     @ParameterizedTest
     @ValueSource(ints = {405, 413})

@@ -1,5 +1,6 @@
 package io.raftkit.cli.cluster;
 
+import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkit.backup.BackupPiece;
@@ -246,7 +247,12 @@ final class HttpAccess implements ClusterAccess {
     }
 
     JsonNode get(String path, Duration limit) throws IOException {
-        return Cluster.JSON.readTree(exchange("GET", path, new byte[0], limit).body());
+        String body = exchange("GET", path, new byte[0], limit).body();
+        try {
+            return Cluster.JSON.readTree(body);
+        } catch (JsonParseException e) {
+            throw new IOException(notRaftKit(), e);
+        }
     }
 
     @Override
