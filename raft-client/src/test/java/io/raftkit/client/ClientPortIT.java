@@ -1,5 +1,7 @@
 package io.raftkit.client;
 
+import io.raftkit.transport.netty.wire.Sockets;
+import java.util.Objects;
 import static io.raftkit.client.ServedCluster.get;
 import static io.raftkit.client.ServedCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -343,6 +345,6 @@ class ClientPortIT {
                 .hasMessageContaining("without TLS");
         assertThatThrownBy(() -> ClientPort.open(node, cluster.server("n1").address()))
                 .isInstanceOf(TransportException.class)
-                .hasMessageContaining(cluster.server("n1").address() + ": Address already in use");
+                .satisfies(e -> assertThat(e).hasMessageEndingWith(cluster.server("n1").address() + ": " + Sockets.reason(Objects.requireNonNull(e.getCause())))).hasMessageNotContaining("bind");
     }
 }

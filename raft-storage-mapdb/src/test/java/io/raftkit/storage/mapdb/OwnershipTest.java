@@ -136,7 +136,7 @@ class OwnershipTest {
         String text = "format=3\ngroup=default\nnode=n1\nincarnation=x\n";
         CRC32C crc = new CRC32C();
         crc.update(text.getBytes(UTF_8));
-        Files.writeString(identity, text + String.format("crc32c=%08x%n", crc.getValue()));
+        Files.writeString(identity, text + String.format("crc32c=%08x", crc.getValue()) + "\n");
         refused(
                 N1,
                 GroupId.DEFAULT,

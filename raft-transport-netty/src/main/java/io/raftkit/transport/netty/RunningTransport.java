@@ -1,5 +1,8 @@
 package io.raftkit.transport.netty;
 
+import java.io.IOException;
+import java.net.BindException;
+import java.net.Socket;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelFuture;
@@ -40,6 +43,8 @@ import java.util.function.UnaryOperator;
 
 /** A started {@link NettyTransport}: one event loop, with its listening socket and connections. */
 final class RunningTransport implements RiskSource {
+    private static final int FIRST_UNPRIVILEGED_PORT = 1024;
+
     /** Limits the copies in direct memory: further messages stay in {@link SendQueue}, which shares their bytes. */
     private static final WriteBufferWaterMark WRITE_BUFFER = new WriteBufferWaterMark(256 << 10, 1 << 20);
 
@@ -198,7 +203,7 @@ final class RunningTransport implements RiskSource {
                 .awaitUninterruptibly();
         channels.add(bound.channel());
         if (!bound.isSuccess()) {
-            throw cannotListen(address, bound.cause());
+            throw new TransportException("cannot listen on " + address + ": " + Sockets.reason(bound.cause()) + advice(listening), bound.cause());
         }
         port = ((InetSocketAddress) bound.channel().localAddress()).getPort();
         context.log().info("listening on " + bound.channel().localAddress() + " with " + sockets.name());
@@ -216,17 +221,16 @@ final class RunningTransport implements RiskSource {
         }
     }
 
-    private static TransportException cannotListen(HostPort address, Throwable cause) {
-        // Native sockets throw a general exception, whose message begins with the name of the system call.
-        String message = String.valueOf(cause.getMessage());
-        String reason = message.substring(message.lastIndexOf(": ") + 1).trim();
-        String advice = "";
-        if (reason.contains("in use")) {
-            advice = "; is another node running there? Stop it, or choose another port";
-        } else if (reason.contains("assign requested address")) {
-            advice = "; is it an address of this host?";
+    /** Tries another port of the address, because only a translated message tells why a bind has failed. */
+    private static String advice(InetSocketAddress address) {
+        try (Socket trial = new Socket()) {
+            trial.bind(new InetSocketAddress(address.getAddress(), 0));
+            return address.getPort() < FIRST_UNPRIVILEGED_PORT
+                    ? "; is the port taken, or does it need privileges? Choose another port"
+                    : "; is another node running there? Stop it, or choose another port";
+        } catch (IOException e) {
+            return e instanceof BindException ? "; is it an address of this host?" : "";
         }
-        return new TransportException("cannot listen on " + address + ": " + reason + advice, cause);
     }
 
     private ChannelFuture dial(InetSocketAddress address, ChannelHandler first) {

@@ -1,5 +1,7 @@
 package io.raftkit.transport.netty;
 
+import io.raftkit.transport.netty.wire.Sockets;
+import java.util.Objects;
 import static io.raftkit.transport.netty.Messages.N1;
 import static io.raftkit.transport.netty.Messages.N2;
 import static io.raftkit.transport.netty.Messages.large;
@@ -211,9 +213,8 @@ class NettyTransportIT {
                 NettyTransport second = NettyTransport.listenOn("127.0.0.1", one.transport.port())) {
             assertThatThrownBy(() -> second.start(Messages.local(N2), (from, envelope) -> {}))
                     .isInstanceOf(TransportException.class)
-                    .hasMessage("cannot listen on 127.0.0.1:" + one.transport.port()
-                            + ": Address already in use; is another node running there?"
-                            + " Stop it, or choose another port");
+                    .satisfies(e -> assertThat(e).hasMessage("cannot listen on 127.0.0.1:" + one.transport.port()
+ + ": " + Sockets.reason(Objects.requireNonNull(e.getCause())) + "; is another node running there? Stop it, or choose another port")).hasMessageNotContaining("bind");
         }
     }
 

@@ -112,7 +112,10 @@ public record Sockets(
         return failure instanceof SocketException || failure instanceof UnknownHostException;
     }
 
-    /** Normalizes an error message to NIO's wording. Native sockets prefix the system call, or give no message. */
+    /**
+     * Normalizes an error message to NIO's wording on Linux. Native sockets prefix the system call, or give no message,
+     * and Windows appends the call. The result may be in the user's language, so no decision may depend on it.
+     */
     public static String reason(Throwable failure) {
         String message = String.valueOf(failure.getMessage());
         if (failure instanceof NotYetConnectedException) { // reset before anything was read
@@ -120,7 +123,7 @@ public record Sockets(
         } else if (failure instanceof NoRouteToHostException) {
             return message.replaceFirst("^null", "No route to host");
         }
-        return message.replaceFirst("^\\w+\\(\\.\\.\\) failed[^:]*: ", "");
+        return message.replaceFirst("^\\w+\\(\\.\\.\\) failed[^:]*: ", "").replaceFirst(": (bind|connect|getsockopt|no further information)(?=: |$)", "");
     }
 
     /** In a class of its own, because the library may be missing. */
