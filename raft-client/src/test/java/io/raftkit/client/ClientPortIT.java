@@ -1,7 +1,5 @@
 package io.raftkit.client;
 
-import io.raftkit.transport.netty.wire.Sockets;
-import java.util.Objects;
 import static io.raftkit.client.ServedCluster.get;
 import static io.raftkit.client.ServedCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -30,12 +28,14 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.Published;
 import io.raftkit.session.SessionRequest;
 import io.raftkit.transport.netty.TlsOptions;
+import io.raftkit.transport.netty.wire.Sockets;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -345,6 +345,9 @@ class ClientPortIT {
                 .hasMessageContaining("without TLS");
         assertThatThrownBy(() -> ClientPort.open(node, cluster.server("n1").address()))
                 .isInstanceOf(TransportException.class)
-                .satisfies(e -> assertThat(e).hasMessageEndingWith(cluster.server("n1").address() + ": " + Sockets.reason(Objects.requireNonNull(e.getCause())))).hasMessageNotContaining("bind");
+                .satisfies(e -> assertThat(e)
+                        .hasMessageEndingWith(cluster.server("n1").address() + ": "
+                                + Sockets.reason(Objects.requireNonNull(e.getCause()))))
+                .hasMessageNotContaining("bind");
     }
 }

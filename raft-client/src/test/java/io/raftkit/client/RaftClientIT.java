@@ -4,6 +4,7 @@ import static io.raftkit.client.ServedCluster.get;
 import static io.raftkit.client.ServedCluster.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.raftkit.Consistency;
 import io.raftkit.Session;
@@ -22,6 +23,10 @@ import io.raftkit.model.Published;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.session.SessionRequest;
 import io.raftkit.testkit.contract.LoopbackPorts;
+import io.raftkit.transport.netty.wire.Sockets;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +48,13 @@ class RaftClientIT {
     void close() {
         client.close();
         cluster.close();
+    }
+
+    /** The message for a refused connection, in the language of the operating system. */
+    private static String refusal() {
+        return Sockets.reason(assertThrows(
+                ConnectException.class,
+                () -> new Socket(InetAddress.getLoopbackAddress(), LoopbackPorts.next()).close()));
     }
 
     private static String numbered(int count) {
@@ -157,7 +169,7 @@ class RaftClientIT {
                 Refusals.of(brief, cluster.servers(), Session::open))) {
             assertThat(failure)
                     .isInstanceOf(UnreachableException.class)
-                    .hasMessageContainingAll("n1=", "n2=", "n3=", "refused");
+                    .hasMessageContainingAll("n1=", "n2=", "n3=", refusal());
         }
         CompletableFuture<Bytes> patient = client.query(Bytes.EMPTY, Consistency.LINEARIZABLE);
         CompletableFuture<Session> session = Session.open(client);

@@ -130,7 +130,7 @@ class SnapshotCommandTest {
 
         assertThat(run("export", "--data", data.toString(), "--file", file.toString()))
                 .isEqualTo(1);
-        assertThat(errors.toString()).isEqualTo("error: " + file + " exists: name a new file\n");
+        assertThat(errors.toString()).isEqualTo("error: " + file + " exists: name a new file" + System.lineSeparator());
         assertThat(file).isEmptyFile();
     }
 
@@ -154,8 +154,8 @@ class SnapshotCommandTest {
     void missingSnapshotIsReported() {
         assertThat(run("export", "--data", directory.toString(), "--file", "x")).isEqualTo(1);
         assertThat(errors.toString())
-                .isEqualTo(
-                        "error: there is no complete snapshot in " + directory + ", and no log in " + directory + "\n");
+                .isEqualTo("error: there is no complete snapshot in " + directory + ", and no log in " + directory
+                        + System.lineSeparator());
     }
 
     @Test
@@ -200,7 +200,7 @@ class SnapshotCommandTest {
         }
         Files.delete(file);
         assertThat(importTo(data, file)).isEqualTo(1);
-        assertThat(errors.toString()).endsWith("error: " + file + ": there is no such file\n");
+        assertThat(errors.toString()).endsWith("error: " + file + ": there is no such file" + System.lineSeparator());
 
         Files.write(file, sound);
         assertThat(importTo(data, file)).isZero();

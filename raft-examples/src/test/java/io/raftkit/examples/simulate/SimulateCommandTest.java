@@ -55,7 +55,7 @@ class SimulateCommandTest {
         assertThat(printedBy("simulate", "--duration", "3s", "--faults", "none", "--nodes", "3"))
                 .contains("Every property held")
                 .containsPattern("crashes +0")
-                .doesNotContain(" crashes\n", "splits", "hangs");
+                .doesNotContain(" crashes" + System.lineSeparator(), "splits", "hangs");
         assertThat(printedBy("simulate", "--duration", "3s", "--faults", "swarm", "--only", "none"))
                 .containsPattern("crashes +0");
     }

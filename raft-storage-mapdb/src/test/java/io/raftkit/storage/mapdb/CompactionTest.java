@@ -64,7 +64,7 @@ class CompactionTest {
     void aFailedDeletionEndsTheCompactionAndFailsTheNextWrite() throws IOException {
         try (Harness log = filled()) {
             List<Path> before = log.segments();
-            Files.delete(before.get(1));
+            Files.move(before.get(1), before.get(1).resolveSibling("moved.tmp")); // Windows may keep a deleted name
             Files.createDirectories(before.get(1).resolve("undeletable"));
 
             log.store().compact(LAST);

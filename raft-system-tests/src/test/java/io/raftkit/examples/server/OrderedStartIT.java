@@ -10,11 +10,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each server is started only when the one before is ready, as a StatefulSet of Kubernetes does by default. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Tag("full")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
 class OrderedStartIT {
     @TempDir
     Path directory;

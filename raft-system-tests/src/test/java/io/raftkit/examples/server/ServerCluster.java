@@ -1,6 +1,7 @@
 package io.raftkit.examples.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -258,6 +259,7 @@ final class ServerCluster implements AutoCloseable {
 
     /** Stops a server as {@code kill} does, waits until it has ended, and checks that it says so and exits with 0. */
     void stop(int id) {
+        assumeTrue(ProcessHandle.current().supportsNormalTermination(), "needs SIGTERM");
         ServerProcess server = server(id);
         int exitCode = server.stop();
         running.remove(id);

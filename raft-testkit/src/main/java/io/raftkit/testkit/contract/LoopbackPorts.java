@@ -1,18 +1,18 @@
 package io.raftkit.testkit.contract;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Set;
-import java.net.BindException;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 

@@ -37,6 +37,7 @@ class LoopbackPortsIT {
     /** Linux chooses at random among about 7,000 ports, so it would repeat some of these. */
     @Test
     void aPortThatIsNotHeldIsNeverReturnedTwice() {
-        assertThat(IntStream.generate(() -> LoopbackPorts.reserve(false)).limit(400)).doesNotHaveDuplicates();
+        assertThat(IntStream.generate(() -> LoopbackPorts.reserve(false)).limit(400))
+                .doesNotHaveDuplicates();
     }
 }

@@ -1,8 +1,5 @@
 package io.raftkit.transport.netty;
 
-import java.io.IOException;
-import java.net.BindException;
-import java.net.Socket;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelFuture;
@@ -32,8 +29,11 @@ import io.raftkit.transport.netty.tls.PlainText;
 import io.raftkit.transport.netty.wire.BackgroundResolver;
 import io.raftkit.transport.netty.wire.Sockets;
 import io.raftkit.transport.netty.wire.TransportLog;
+import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.UnknownHostException;
 import java.time.Instant;
 import java.util.List;
@@ -203,7 +203,9 @@ final class RunningTransport implements RiskSource {
                 .awaitUninterruptibly();
         channels.add(bound.channel());
         if (!bound.isSuccess()) {
-            throw new TransportException("cannot listen on " + address + ": " + Sockets.reason(bound.cause()) + advice(listening), bound.cause());
+            throw new TransportException(
+                    "cannot listen on " + address + ": " + Sockets.reason(bound.cause()) + advice(listening),
+                    bound.cause());
         }
         port = ((InetSocketAddress) bound.channel().localAddress()).getPort();
         context.log().info("listening on " + bound.channel().localAddress() + " with " + sockets.name());

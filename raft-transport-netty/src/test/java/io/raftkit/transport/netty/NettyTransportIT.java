@@ -1,7 +1,5 @@
 package io.raftkit.transport.netty;
 
-import io.raftkit.transport.netty.wire.Sockets;
-import java.util.Objects;
 import static io.raftkit.transport.netty.Messages.N1;
 import static io.raftkit.transport.netty.Messages.N2;
 import static io.raftkit.transport.netty.Messages.large;
@@ -19,8 +17,10 @@ import io.raftkit.model.GroupId;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.spi.Transport.Local;
 import io.raftkit.testkit.contract.LoopbackPorts;
+import io.raftkit.transport.netty.wire.Sockets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -213,8 +213,11 @@ class NettyTransportIT {
                 NettyTransport second = NettyTransport.listenOn("127.0.0.1", one.transport.port())) {
             assertThatThrownBy(() -> second.start(Messages.local(N2), (from, envelope) -> {}))
                     .isInstanceOf(TransportException.class)
-                    .satisfies(e -> assertThat(e).hasMessage("cannot listen on 127.0.0.1:" + one.transport.port()
- + ": " + Sockets.reason(Objects.requireNonNull(e.getCause())) + "; is another node running there? Stop it, or choose another port")).hasMessageNotContaining("bind");
+                    .satisfies(e -> assertThat(e)
+                            .hasMessage("cannot listen on 127.0.0.1:" + one.transport.port() + ": "
+                                    + Sockets.reason(Objects.requireNonNull(e.getCause()))
+                                    + "; is another node running there? Stop it, or choose another port"))
+                    .hasMessageNotContaining("bind");
         }
     }
 

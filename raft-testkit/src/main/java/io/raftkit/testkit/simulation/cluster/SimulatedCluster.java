@@ -363,6 +363,7 @@ public final class SimulatedCluster implements Machines {
     /** Creates the report of a violated property. */
     public SimulationFailure failure(String property, @Nullable String finding, @Nullable Throwable cause) {
         String report = String.format(
+                Locale.ROOT,
                 "%s%n  property: %s%n  seed %d, virtual time %.6f s, event %d%n  replay: %s%n  %s%n  last changes:%n%s",
                 finding,
                 property,

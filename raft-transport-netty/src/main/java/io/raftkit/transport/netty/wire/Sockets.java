@@ -123,7 +123,8 @@ public record Sockets(
         } else if (failure instanceof NoRouteToHostException) {
             return message.replaceFirst("^null", "No route to host");
         }
-        return message.replaceFirst("^\\w+\\(\\.\\.\\) failed[^:]*: ", "").replaceFirst(": (bind|connect|getsockopt|no further information)(?=: |$)", "");
+        return message.replaceFirst("^\\w+\\(\\.\\.\\) failed[^:]*: ", "")
+                .replaceFirst(": (bind|connect|getsockopt|no further information)(?=: |$)", "");
     }
 
     /** In a class of its own, because the library may be missing. */

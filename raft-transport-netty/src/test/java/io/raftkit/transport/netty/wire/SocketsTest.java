@@ -10,9 +10,12 @@ import org.junit.jupiter.api.Test;
 class SocketsTest {
     @Test
     void failuresOnWindowsReadLikeThoseOnLinux() {
-        assertThat(Sockets.reason(new IOException("Address already in use: bind"))).isEqualTo("Address already in use");
-        assertThat(Sockets.reason(new IOException("Connection refused: no further information: a:1"))).isEqualTo("Connection refused: a:1");
-        assertThat(Sockets.reason(new IOException("Connection refused: getsockopt: connect:1"))).isEqualTo("Connection refused: connect:1");
+        assertThat(Sockets.reason(new IOException("Address already in use: bind")))
+                .isEqualTo("Address already in use");
+        assertThat(Sockets.reason(new IOException("Connection refused: no further information: a:1")))
+                .isEqualTo("Connection refused: a:1");
+        assertThat(Sockets.reason(new IOException("Connection refused: getsockopt: connect:1")))
+                .isEqualTo("Connection refused: connect:1");
     }
 
     @Test
