@@ -34,6 +34,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
@@ -114,7 +115,10 @@ class SnapshotCommandTest {
 
     @Test
     void scriptsGetJson() throws IOException {
-        String file = directory.resolve("a \"backup\"").toString();
+        // Windows allows no quotes in a name, but its separators need escapes too.
+        String file = directory
+                .resolve(OS.WINDOWS.isCurrentOs() ? "a backup" : "a \"backup\"")
+                .toString();
         assertThat(run("export", "--data", serverWithSnapshots().toString(), "--file", file, "--json"))
                 .isZero();
         JsonNode json = new ObjectMapper().readTree(printed.toString());
