@@ -34,6 +34,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
@@ -114,7 +115,10 @@ class SnapshotCommandTest {
 
     @Test
     void scriptsGetJson() throws IOException {
-        String file = directory.resolve("a \"backup\"").toString();
+        // Windows allows no quotes in a name, but its separators need escapes too.
+        String file = directory
+                .resolve(OS.WINDOWS.isCurrentOs() ? "a backup" : "a \"backup\"")
+                .toString();
         assertThat(run("export", "--data", serverWithSnapshots().toString(), "--file", file, "--json"))
                 .isZero();
         JsonNode json = new ObjectMapper().readTree(printed.toString());
@@ -130,7 +134,7 @@ class SnapshotCommandTest {
 
         assertThat(run("export", "--data", data.toString(), "--file", file.toString()))
                 .isEqualTo(1);
-        assertThat(errors.toString()).isEqualTo("error: " + file + " exists: name a new file\n");
+        assertThat(errors.toString()).isEqualTo("error: " + file + " exists: name a new file" + System.lineSeparator());
         assertThat(file).isEmptyFile();
     }
 
@@ -154,8 +158,8 @@ class SnapshotCommandTest {
     void missingSnapshotIsReported() {
         assertThat(run("export", "--data", directory.toString(), "--file", "x")).isEqualTo(1);
         assertThat(errors.toString())
-                .isEqualTo(
-                        "error: there is no complete snapshot in " + directory + ", and no log in " + directory + "\n");
+                .isEqualTo("error: there is no complete snapshot in " + directory + ", and no log in " + directory
+                        + System.lineSeparator());
     }
 
     @Test
@@ -200,7 +204,7 @@ class SnapshotCommandTest {
         }
         Files.delete(file);
         assertThat(importTo(data, file)).isEqualTo(1);
-        assertThat(errors.toString()).endsWith("error: " + file + ": there is no such file\n");
+        assertThat(errors.toString()).endsWith("error: " + file + ": there is no such file" + System.lineSeparator());
 
         Files.write(file, sound);
         assertThat(importTo(data, file)).isZero();

@@ -17,8 +17,10 @@ import io.raftkit.model.GroupId;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.spi.Transport.Local;
 import io.raftkit.testkit.contract.LoopbackPorts;
+import io.raftkit.transport.netty.wire.Sockets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -211,9 +213,11 @@ class NettyTransportIT {
                 NettyTransport second = NettyTransport.listenOn("127.0.0.1", one.transport.port())) {
             assertThatThrownBy(() -> second.start(Messages.local(N2), (from, envelope) -> {}))
                     .isInstanceOf(TransportException.class)
-                    .hasMessage("cannot listen on 127.0.0.1:" + one.transport.port()
-                            + ": Address already in use; is another node running there?"
-                            + " Stop it, or choose another port");
+                    .satisfies(e -> assertThat(e)
+                            .hasMessage("cannot listen on 127.0.0.1:" + one.transport.port() + ": "
+                                    + Sockets.reason(Objects.requireNonNull(e.getCause()))
+                                    + "; is another node running there? Stop it, or choose another port"))
+                    .hasMessageNotContaining("bind");
         }
     }
 
