@@ -35,8 +35,9 @@ class ParallelClosingTest {
     }
 
     private void close(int... millis) {
-        ParallelClosing writes = new ParallelClosing(
-                IntStream.of(millis).<Runnable>mapToObj(each -> () -> write(each)).toList());
+        ParallelClosing writes = new ParallelClosing(IntStream.of(millis)
+                .<Runnable>mapToObj(each -> () -> write(each))
+                .toList());
         writes.helpIfLate(loop, loop.nanoTime(), Duration.ofSeconds(1).toNanos(), 4);
         writes.finish(loop);
     }
