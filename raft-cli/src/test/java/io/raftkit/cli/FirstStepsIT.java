@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,7 +26,7 @@ import picocli.CommandLine.Help;
 /** The first commands of a new user, against a port that answers unknown paths as Spring Boot does. */
 @Tag("full")
 class FirstStepsIT {
-    private final HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     private final String address = "127.0.0.1:" + server.getAddress().getPort();
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private volatile Set<String> paths = Set.of();

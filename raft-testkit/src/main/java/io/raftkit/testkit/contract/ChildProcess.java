@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.management.ManagementFactory;
 import java.lang.ref.Reference;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -70,13 +71,13 @@ final class ChildProcess implements AutoCloseable {
     }
 
     /** This JVM's options that a store may need, as an argument file: a Windows command line would lose quotes. */
-    private static byte[] inheritedOptions() throws IOException {
+    private static byte[] inheritedOptions() {
         return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(option -> INHERITED.matcher(option).lookingAt())
                 .map(option -> option.replace("\\", "\\\\").replace("\"", "\\\""))
                 .map(option -> '"' + option.replace("\n", "\\n").replace("\r", "\\r") + "\"\n")
                 .collect(Collectors.joining())
-                .getBytes(System.getProperty("native.encoding"));
+                .getBytes(Charset.forName(System.getProperty("native.encoding")));
     }
 
     /** How many times a test kills a child process at a random moment: the property {@code raftkit.kills}, or 30. */
