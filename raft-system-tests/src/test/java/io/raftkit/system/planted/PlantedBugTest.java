@@ -112,7 +112,7 @@ class PlantedBugTest {
     void aPatchThatDoesNotCompileIsReported() {
         assertThatThrownBy(() -> Sources.compile(Map.of("A.java", "class A { int a = \"b\"; }")))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContainingAll("A.java", "incompatible types");
+                .hasMessageContainingAll("A.java:1: ", "String", "int a = \"b\""); // javac translates the rest
         assertThatThrownBy(() -> Sources.read("io/raftkit/Nowhere.java"))
                 .hasMessageContaining("io/raftkit/Nowhere.java");
     }
