@@ -13,6 +13,7 @@
   <description>The command line raftkit: status, members, backup, restore, recovery and inspection for any server.</description>
 
   <properties>
+    <maven.compiler.proc>none</maven.compiler.proc> <!-- no Dagger here -->
     <raftkit.main>io.raftkit.cli.Main</raftkit.main>
   </properties>
 

@@ -13,6 +13,7 @@
   <description>Access to a cluster from processes that host no node.</description>
 
   <properties>
+    <maven.compiler.proc>none</maven.compiler.proc> <!-- no Dagger here -->
     <!-- Only tests use Kotlin here, so this version never reaches MapDB. -->
     <kotlin.version>${lincheck.kotlin.version}</kotlin.version>
   </properties>

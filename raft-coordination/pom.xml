@@ -12,6 +12,10 @@
   <name>RaftKit: raft-coordination</name>
   <description>Locks with fencing tokens, leadership, semaphores, counters and maps for the processes of an application.</description>
 
+  <properties>
+    <maven.compiler.proc>none</maven.compiler.proc> <!-- no Dagger here -->
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.raftkit</groupId>

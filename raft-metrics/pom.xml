@@ -12,6 +12,10 @@
   <name>RaftKit: raft-metrics</name>
   <description>Metrics for Micrometer, and events for the JDK Flight Recorder.</description>
 
+  <properties>
+    <maven.compiler.proc>none</maven.compiler.proc> <!-- no Dagger here -->
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.raftkit</groupId>

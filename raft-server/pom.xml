@@ -12,6 +12,10 @@
   <name>RaftKit: raft-server</name>
   <description>A whole server around a state machine: log, snapshots, transport, client port, metrics and HTTP.</description>
 
+  <properties>
+    <maven.compiler.proc>none</maven.compiler.proc> <!-- no Dagger here -->
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.raftkit</groupId>

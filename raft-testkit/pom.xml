@@ -12,6 +12,10 @@
   <name>RaftKit: raft-testkit</name>
   <description>A cluster in virtual time, and conformance suites for adapters.</description>
 
+  <properties>
+    <maven.compiler.proc>none</maven.compiler.proc> <!-- no Dagger here -->
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.raftkit</groupId>
