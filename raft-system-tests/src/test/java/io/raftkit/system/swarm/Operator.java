@@ -8,6 +8,7 @@ import io.raftkit.model.RaftConfig;
 import io.raftkit.model.Risk;
 import io.raftkit.model.Suffrage;
 import io.raftkit.testkit.simulation.cluster.Extension;
+import io.raftkit.testkit.simulation.host.HostWorld;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -77,6 +78,9 @@ final class Operator {
         swarm.later(swarm.timeout(), () -> {
             swarm.world().groups().forEach(group -> swarm.replicas(group).forEach(this::examine));
             swarm.world().groups().forEach(differences::round);
+            if (startsMachines && swarm.world() instanceof HostWorld hosts) {
+                hosts.startEmptyHosts(); // a new group may wait for one
+            }
             watch();
         });
     }

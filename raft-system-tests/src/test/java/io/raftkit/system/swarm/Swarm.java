@@ -74,7 +74,7 @@ public final class Swarm implements Extension {
     private long faultNanos;
     private boolean hasFaults = true;
 
-    private Swarm(long seed, Set<FeatureKind> kinds, Coverage coverage) {
+    Swarm(long seed, Set<FeatureKind> kinds, Coverage coverage) {
         this.seed = seed;
         this.coverage = coverage;
         for (FeatureKind kind : kinds) {

@@ -55,6 +55,16 @@ public final class HostWorld implements World {
         return new HostWorld(new HostMachines(deployment, new Operator(deployment, random)));
     }
 
+    /** Starts hosts without faults or clients. Their simulated owner creates and removes the replicas. */
+    public static HostWorld startManaged(Deployment deployment, SplittableRandom random) {
+        Operator owner = new Operator(deployment, random);
+        deployment.perform(() -> {
+            deployment.hosts().forEach(SimulatedHost::start);
+            owner.start((host, call) -> call.run());
+        });
+        return new HostWorld(new HostMachines(deployment, owner));
+    }
+
     @Override
     public Machines machines() {
         return machines;
@@ -106,6 +116,14 @@ public final class HostWorld implements World {
     @Override
     public void start(NodeId machine) {
         deployment.host(machine).start();
+    }
+
+    /** Starts the hosts that are down and have no replica of a present group. */
+    public void startEmptyHosts() {
+        deployment.hosts().stream()
+                .filter(host ->
+                        groups().stream().noneMatch(group -> group.servers().contains(host.id())))
+                .forEach(SimulatedHost::start);
     }
 
     @Override
