@@ -357,8 +357,8 @@ final class Operator {
     }
 
     /**
-     * The target of a failed move deletes its replica once the group confirms that. It cannot ask if the only member has
-     * moved elsewhere meanwhile. In larger groups, the replica must disappear without help.
+     * The target of a failed move deletes its replica once the group confirms that. It cannot ask if the only member
+     * has moved elsewhere meanwhile. In larger groups, the replica must disappear without help.
      */
     private static boolean isStranded(Replica replica, RaftNode node) {
         return replica.group.members().size() == 1
