@@ -163,14 +163,14 @@ public final class Peers {
         return !envelope.cluster().equals(cluster) && envelope.group().equals(settings.group());
     }
 
-    /**
-     * Whether a message comes from this node's group, and names this node's cluster unless either side has no cluster
-     * yet.
-     */
+    /** Whether a message comes from this node's group, and not from {@linkplain #isForeign another cluster}. */
     public boolean isOurs(Envelope envelope) {
-        boolean eitherIsNew =
-                cluster.equals(ClusterId.NONE) || envelope.cluster().equals(ClusterId.NONE);
-        return envelope.group().equals(settings.group())
-                && (eitherIsNew || envelope.cluster().equals(cluster));
+        return envelope.group().equals(settings.group()) && !isForeign(envelope.cluster());
+    }
+
+    /** Whether a sender belongs to another cluster. False while either side has no cluster yet. */
+    public boolean isForeign(ClusterId theirs) {
+        ClusterId own = cluster;
+        return !theirs.equals(own) && !own.equals(ClusterId.NONE) && !theirs.equals(ClusterId.NONE);
     }
 }

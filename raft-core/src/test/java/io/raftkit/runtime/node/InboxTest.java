@@ -7,6 +7,7 @@ import io.raftkit.consensus.Message;
 import io.raftkit.fixtures.VirtualLoop;
 import io.raftkit.memory.MemoryNetwork;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.ClusterId;
 import io.raftkit.model.EntryType;
 import io.raftkit.model.HostLimits;
 import io.raftkit.model.LogEntry;
@@ -20,6 +21,7 @@ import io.raftkit.runtime.limits.NodeLimits;
 import io.raftkit.runtime.limits.SharedLimits;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -72,8 +74,8 @@ class InboxTest {
     }
 
     private static Input.Receive request(long previous, LogEntry... entries) {
-        return new Input.Receive(
-                NodeId.of("n2"), new Message.AppendEntries(1, 7, new LogId(1, previous), List.of(entries), 1));
+        Message message = new Message.AppendEntries(1, 7, new LogId(1, previous), List.of(entries), 1);
+        return new Input.Receive(NodeId.of("n2"), message, new ClusterId(new UUID(1, 1)));
     }
 
     private void offerInTurns(Inbox inbox, Proposal proposal, int count) {
