@@ -30,20 +30,20 @@ class MinimiserTest {
     /** A node that forgets its vote needs only two candidates at the same time to vote twice. */
     @Test
     void unneededFaultsAreLeftOut() {
-        SimulationFailure first = failureOf(voteless(113));
+        SimulationFailure first = failureOf(voteless(177));
 
-        SimulationFailure reported = failureOf(voteless(113).report(directory, line -> {}));
+        SimulationFailure reported = failureOf(voteless(177).report(directory, line -> {}));
 
         assertThat(first).hasMessageNotContaining("minimised");
         assertThat(reported.property()).isEqualTo(first.property()).isEqualTo("One Vote per Term");
         assertThat(reported)
                 .hasMessageStartingWith(String.valueOf(first.getMessage()))
                 .hasMessageContaining("minimised to 2 of ")
-                .hasMessageContaining("late1      RequestVote from n1 to n2 is delayed")
-                .hasMessageContaining("timeline of the minimised run: " + directory.resolve("seed-113.html"));
-        assertThat(directory.resolve("seed-113.html"))
+                .hasMessageContaining("line1      the connection from n1 to n5 is half-open")
+                .hasMessageContaining("timeline of the minimised run: " + directory.resolve("seed-177.html"));
+        assertThat(directory.resolve("seed-177.html"))
                 .content()
-                .contains("One Vote per Term: ", "\"minimised\":\"2 of ", "RequestVote from n1 to n2 is delayed");
+                .contains("One Vote per Term: ", "\"minimised\":\"2 of ", "from n1 to n5 is half-open");
     }
 
     @Test
