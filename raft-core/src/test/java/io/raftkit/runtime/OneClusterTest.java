@@ -2,9 +2,11 @@ package io.raftkit.runtime;
 
 import static io.raftkit.fixtures.VirtualCluster.endpoint;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.RaftNode;
 import io.raftkit.consensus.Message;
+import io.raftkit.error.UnreachableException;
 import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
@@ -25,6 +27,7 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,10 +46,14 @@ class OneClusterTest {
         static Backup of(String text) throws IOException {
             try (VirtualCluster former = VirtualCluster.of("old")) {
                 former.get(former.leader().propose(Bytes.utf8(text)));
-                try (SnapshotStream saved =
-                        former.get(former.leader().administration().backup())) {
-                    return new Backup(saved.snapshot(), Bytes.wrap(saved.state().readAllBytes()));
-                }
+                return of(former);
+            }
+        }
+
+        static Backup of(VirtualCluster source) throws IOException {
+            try (SnapshotStream saved =
+                    source.get(source.leader().administration().backup())) {
+                return new Backup(saved.snapshot(), Bytes.wrap(saved.state().readAllBytes()));
             }
         }
     }
@@ -225,6 +232,44 @@ class OneClusterTest {
         start("n3", ALL);
 
         assertThat(textAt("n3")).isEqualTo("abc");
+    }
+
+    private Backup backUpAndStopOnlyN1() throws IOException {
+        IDS.forEach(id -> start(id, ALL));
+        cluster.awaitLeaderOtherThan("n1");
+        write("a");
+        cluster.pass(A_WHILE);
+        Backup backup = Backup.of(cluster);
+        cluster.stop("n1");
+        return backup;
+    }
+
+    @Test
+    void aWaitingRestoredMemberGivesNoStateToTheFormerCluster() throws IOException {
+        RaftNode restored = restore("n1", backUpAndStopOnlyN1(), ALL);
+        String follower = cluster.follower("n2", "n3");
+
+        CompletableFuture<Long> rebuilt = cluster.node(follower).rebuildState(restored.id());
+
+        assertThatThrownBy(() -> cluster.get(rebuilt)).hasCauseInstanceOf(UnreachableException.class);
+        cluster.stop(follower);
+        start(follower, ALL);
+        assertThat(textAt(follower)).isEqualTo("a");
+    }
+
+    @Test
+    void aRestoredMemberTellsItsClientPortOnlyToTheNewCluster() throws IOException {
+        Backup backup = backUpAndStopOnlyN1();
+
+        restore("n1", backup, ALL).advertiseClientPort("restored:1");
+        cluster.pass(A_WHILE);
+        assertThat(cluster.node("n2").clientPorts()).isEmpty();
+
+        List.of("n2", "n3").forEach(cluster::stop);
+        restore("n2", backup, ALL);
+        restore("n3", backup, ALL);
+        cluster.pass(A_WHILE);
+        assertThat(cluster.node("n2").clientPorts()).containsExactly(new Endpoint(NodeId.of("n1"), "restored:1"));
     }
 
     @Test

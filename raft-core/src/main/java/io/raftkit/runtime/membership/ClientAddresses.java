@@ -1,6 +1,7 @@
 package io.raftkit.runtime.membership;
 
 import io.raftkit.consensus.Message;
+import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.Levels;
@@ -112,8 +113,10 @@ public final class ClientAddresses {
         if (!lifecycle.isRunning()) {
             return;
         }
-        // Older versions would log each message as unknown.
-        List<NodeId> members = peers.features() >= Levels.REVISED_RULES ? peers.members() : List.of();
+        // Older versions would log each message as unknown. A message without a cluster could reach a former one.
+        boolean maySend =
+                peers.features() >= Levels.REVISED_RULES && !peers.cluster().equals(ClusterId.NONE);
+        List<NodeId> members = maySend ? peers.members() : List.of();
         boolean isNew = hasNews.getAndSet(false) || !members.equals(told);
         if (isNew || (isPaused ? hasPassed(QUIET_REPEAT) : ++checks % CHECKS_PER_REPEAT == 0)) {
             told = members;

@@ -158,6 +158,15 @@ public final class Peers {
         return configuration.isOf(id, incarnation);
     }
 
+    /**
+     * Whether a message comes from a member. The id alone does not show that: a restored node lists its members before
+     * it has a cluster, and servers of the former cluster may still run under the same ids.
+     */
+    public boolean isFromMember(NodeId from, Envelope envelope) {
+        ClusterId theirs = envelope.cluster();
+        return isMember(from) && (theirs.equals(cluster) || theirs.equals(ClusterId.NONE));
+    }
+
     /** Whether a message comes from this node's group, but does not name its cluster. */
     public boolean isOfOtherClusterOrNone(Envelope envelope) {
         return !envelope.cluster().equals(cluster) && envelope.group().equals(settings.group());
