@@ -107,6 +107,10 @@ public final class ClientSession {
     private final Set<RequestFuture<Void>> awaitingEnd = new LinkedHashSet<>();
     private long lastTicket;
     private long lastIndex;
+
+    /** The time that the latest answer took. Measured only while the send window is narrowed. */
+    private long roundTripNanos;
+
     private boolean isResendScheduled;
     private Duration delay = SHORTEST_DELAY;
 
@@ -198,14 +202,14 @@ public final class ClientSession {
      * @param ticket from {@link #ticketFor}; 0 unless the command is a {@code PreparedCommand}
      */
     public CompletableFuture<Bytes> propose(Bytes command, long ticket) {
-        return withoutAddress(submit(command, ticket));
+        return withoutAddress(submit(command, ticket, SessionBacklog.NO_DEADLINE));
     }
 
     public CompletableFuture<Bytes> propose(Bytes command, long ticket, Duration maxWait) {
-        Answer answer = submit(command, ticket);
+        Answer answer = submit(command, ticket, Deadlines.nanos(maxWait));
         Duration requestTimeout = link.requestTimeout();
         if (requestTimeout.compareTo(maxWait) < 0) {
-            deadlines.add(requestTimeout, answer, () -> answer.withdraw().ifPresent(answer::completeExceptionally));
+            deadlines.add(requestTimeout, answer, () -> giveUp(answer).ifPresent(answer::completeExceptionally));
         }
         deadlines.add(
                 maxWait,
@@ -214,6 +218,11 @@ public final class ClientSession {
                         .or(() -> answer.undecided("after " + maxWait))
                         .ifPresent(answer::completeExceptionally));
         return withoutAddress(answer);
+    }
+
+    /** Withdraws a command that no leader has accepted, unless it only waits for its turn at slow links or disks. */
+    private synchronized Optional<RaftException> giveUp(Answer answer) {
+        return backlog.awaitsCommits() ? Optional.empty() : answer.withdraw();
     }
 
     public CompletableFuture<Bytes> proposeWhenRoom(Bytes content) throws InterruptedException {
@@ -226,7 +235,7 @@ public final class ClientSession {
             while (end == null && !hasRoomToLoad(command)) {
                 wait();
             }
-            refusal = admit(command, 0, answer);
+            refusal = admit(command, 0, SessionBacklog.NO_DEADLINE, answer);
         }
         return withoutAddress(sendUnless(refusal, answer));
     }
@@ -265,11 +274,11 @@ public final class ClientSession {
         return command.handOut(id);
     }
 
-    private Answer submit(Bytes content, long ticket) {
+    private Answer submit(Bytes content, long ticket, long maxWaitNanos) {
         Bytes command = addressed(content);
         link.check(command);
         Answer answer = new Answer();
-        return sendUnless(admit(command, ticket, answer), answer);
+        return sendUnless(admit(command, ticket, maxWaitNanos, answer), answer);
     }
 
     private Answer sendUnless(@Nullable RaftException refusal, Answer answer) {
@@ -282,15 +291,18 @@ public final class ClientSession {
         return answer;
     }
 
-    private synchronized @Nullable RaftException admit(Bytes command, long ticket, Answer answer) {
+    private synchronized @Nullable RaftException admit(Bytes command, long ticket, long maxWaitNanos, Answer answer) {
         if (end != null) {
             return end.get();
         }
-        if (!window.hasRoomFor(command, link.maxPendingBytes()) || !backlog.admits()) {
+        if (!window.hasRoomFor(command, link.maxPendingBytes()) || !backlog.admits(maxWaitNanos)) {
             return new OverloadedException(
                     window.size() + " commands of this session are pending: proposeWhenRoom waits for room");
         }
-        answer.command = window.add(command, ticket, answer);
+        Command added = window.add(command, ticket, answer);
+        added.hasDeadline = maxWaitNanos != SessionBacklog.NO_DEADLINE;
+        added.deadline = added.hasDeadline ? link.nanoTime() + maxWaitNanos : 0;
+        answer.command = added;
         return null;
     }
 
@@ -308,6 +320,9 @@ public final class ClientSession {
     }
 
     private synchronized @Nullable Attempt takeUnsent() {
+        if (window.isThrottled()) {
+            window.withdrawIfLate(link.nanoTime() + Math.min(roundTripNanos, promptNanos()));
+        }
         Command next = window.takeUnsent();
         if (next == null) {
             return null;
@@ -370,7 +385,7 @@ public final class ClientSession {
             load.answered(link.nanoTime());
         }
         notifyAll(); // producers wait for room
-        if (window.isNarrowed()) {
+        if (window.isNarrowed() || window.hasSendable()) {
             sendMore(sent);
         }
         retention.begin();
@@ -381,16 +396,17 @@ public final class ClientSession {
     }
 
     private void sendMore(Attempt answered) {
-        long took = link.nanoTime() - answered.sentAt.nanos();
-        if (took < link.requestTimeout().toNanos() / 10) {
-            window.unthrottle();
-        }
-        if (took < link.requestTimeout().toNanos() / 4) {
+        roundTripNanos = link.nanoTime() - answered.sentAt.nanos();
+        if (roundTripNanos < promptNanos()) {
             window.widen(answered.command, link.maxPendingBytes());
         }
         if (window.hasSendable() && !window.isSending()) {
             link.schedule(Duration.ZERO, this::sendAll);
         }
+    }
+
+    private long promptNanos() {
+        return link.requestTimeout().toNanos() / 4;
     }
 
     /**
@@ -423,6 +439,7 @@ public final class ClientSession {
             window.narrow();
         } else if (failure instanceof OverloadedException overload && overload.isBacklog()) {
             window.throttle(sent.command);
+            backlog.refused(overload);
         }
         if (sent.command.isGivenUp) {
             var unused = window.withdraw(sent.command);

@@ -2,6 +2,7 @@ package io.raftkit.session;
 
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.NotLeaderException;
+import io.raftkit.error.OverloadedException;
 import io.raftkit.error.RaftException;
 import io.raftkit.model.Bytes;
 import java.util.ArrayDeque;
@@ -37,6 +38,17 @@ final class Command {
     long attempt;
 
     boolean isDecided;
+
+    /** Whether the caller waits only until {@link #deadline}, a time of the link's clock. */
+    boolean hasDeadline;
+
+    long deadline;
+
+    /** Whether the command is certain to have no effect, because a Skip request replaces it. */
+    boolean isWithdrawn;
+
+    /** Whether that Skip request was sent. */
+    boolean isSkipped;
 
     /** Whether an attempt may have had an effect although it failed. */
     boolean isUncertain;
@@ -85,15 +97,26 @@ final class Command {
         }
     }
 
-    /** Withdraws the command if no attempt can have had an effect, and returns the reason for its failure. */
-    Optional<RaftException> withdraw() {
-        if (isDecided || isInFlight() || isUncertain) {
+    /**
+     * Withdraws the command if no attempt can have had an effect, and returns the reason for its failure.
+     *
+     * @param isThrottled whether the session holds commands back because the leader is overloaded
+     */
+    Optional<RaftException> withdraw(boolean isThrottled) {
+        if (isDecided || (!isWithdrawn && (isInFlight() || isUncertain))) {
             return Optional.empty();
         }
+        isWithdrawn = true;
         if (refusal == null) {
-            refusal = harmless == null ? new NotLeaderException("the command was not sent", null) : harmless;
+            refusal = harmless == null ? notSent(isThrottled) : harmless;
         }
         return Optional.of(refusal);
+    }
+
+    private static RaftException notSent(boolean isThrottled) {
+        return isThrottled
+                ? new OverloadedException("the command was not sent, because the leader is overloaded", true)
+                : new NotLeaderException("the command was not sent", null);
     }
 
     SessionRequest request(long session, long answered) {

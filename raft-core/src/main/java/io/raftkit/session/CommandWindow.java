@@ -54,6 +54,9 @@ final class CommandWindow {
      */
     private long gapAt = UNLIMITED;
 
+    /** How many pending commands were sent as a Skip, which takes no room at the leader or in the send window. */
+    private int skips;
+
     private long addedBytes;
     private long pendingBytes;
     private long lastSequence;
@@ -125,7 +128,7 @@ final class CommandWindow {
 
     /** Withdraws a command if no attempt can have had an effect, and returns the reason for its failure. */
     Optional<RaftException> withdraw(Command command) {
-        Optional<RaftException> reason = command.withdraw();
+        Optional<RaftException> reason = command.withdraw(isThrottled());
         if (reason.isPresent()) {
             pendingBytes -= command.bytes.length();
             command.bytes = Bytes.EMPTY;
@@ -140,7 +143,7 @@ final class CommandWindow {
 
     /** Whether a further command would have to wait here, because the leader has no room for it. */
     boolean isAtSendLimit() {
-        return pending.size() >= reachCommands;
+        return pending.size() - skips >= reachCommands;
     }
 
     /** Gives the command the next sequence number, and queues it for sending. */
@@ -166,8 +169,21 @@ final class CommandWindow {
         isSending = next != null;
         if (next != null) {
             next.attempt = ++lastAttempt;
+            skips += next.isWithdrawn && !next.isSkipped ? 1 : 0;
+            next.isSkipped = next.isWithdrawn;
         }
         return next;
+    }
+
+    /**
+     * Withdraws the next command to be sent if its deadline is before {@code answerAt}. An overloaded leader would
+     * otherwise spend its capacity on the oldest commands, for which nobody waits any more.
+     */
+    void withdrawIfLate(long answerAt) {
+        Command next = unsent.peekFirst();
+        if (next != null && next.hasDeadline && next.deadline - answerAt < 0) {
+            var unused = withdraw(next);
+        }
     }
 
     boolean hasSendable() {
@@ -175,16 +191,16 @@ final class CommandWindow {
     }
 
     private boolean isInReach(Command next, Command first) {
-        return next.offset - first.offset < reachBytes
-                && next.sequence - first.sequence < reachCommands
-                && next.sequence < gapAt;
+        boolean fits =
+                next.offset - first.offset < reachBytes && next.sequence - first.sequence - skips < reachCommands;
+        return (fits || next.isWithdrawn) && next.sequence < gapAt;
     }
 
     /** Shrinks the send window, because the leader had room only for the commands before this one. */
     void throttle(Command refused) {
         if (!refused.isDecided) {
             gapAt = Math.min(gapAt, refused.sequence);
-            reachCommands = Math.min(reachCommands, Math.max(MIN_REACH_COMMANDS, refused.sequence - oldest()));
+            reachCommands = Math.min(reachCommands, Math.max(MIN_REACH_COMMANDS, refused.sequence - oldest() - skips));
         }
     }
 
@@ -193,19 +209,19 @@ final class CommandWindow {
         reachBytes = MIN_REACH_BYTES;
     }
 
-    boolean isNarrowed() {
-        return reachBytes != UNLIMITED || reachCommands < MAX_PENDING;
+    boolean isThrottled() {
+        return reachCommands < MAX_PENDING;
     }
 
-    /** Grows the send window by one command after a fast response, if no command is waiting to be sent. */
-    void unthrottle() {
-        if (unsent.isEmpty() && gapAt == UNLIMITED) {
+    boolean isNarrowed() {
+        return reachBytes != UNLIMITED || isThrottled();
+    }
+
+    /** Grows the send window by a command that was answered promptly, so that it doubles with each round trip. */
+    void widen(Command answered, long maxBytes) {
+        if (gapAt == UNLIMITED && !answered.isSkipped) {
             reachCommands = Math.min(MAX_PENDING, reachCommands + 1);
         }
-    }
-
-    /** Grows the send window in bytes after a prompt response, so that it doubles with each round trip. */
-    void widen(Command answered, long maxBytes) {
         reachBytes += reachBytes == UNLIMITED ? 0 : answered.bytes.length();
         if (reachBytes > maxBytes) {
             reachBytes = UNLIMITED;
@@ -230,7 +246,9 @@ final class CommandWindow {
         command.isDecided = true;
         gapAt = command.sequence >= gapAt ? UNLIMITED : gapAt;
         while (!pending.isEmpty() && pending.getFirst().isDecided) {
-            pendingBytes -= pending.removeFirst().bytes.length();
+            Command first = pending.removeFirst();
+            pendingBytes -= first.bytes.length();
+            skips -= first.isSkipped ? 1 : 0;
         }
         if (pending.isEmpty()) {
             reachCommands = MAX_PENDING;
@@ -251,7 +269,7 @@ final class CommandWindow {
                 unsent.addLast(command);
             }
         }
-        gapAt = reachCommands < MAX_PENDING ? firstOutOfOrder() : UNLIMITED;
+        gapAt = firstOutOfOrder();
     }
 
     /**

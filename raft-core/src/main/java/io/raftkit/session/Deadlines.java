@@ -32,10 +32,14 @@ final class Deadlines {
                 Comparator.<Deadline>comparingLong(each -> each.at - start).thenComparingLong(Deadline::number));
     }
 
+    /** The time in nanoseconds, limited so that it can be added to a clock's reading. */
+    static long nanos(Duration time) {
+        return (time.compareTo(LONGEST) < 0 ? time : LONGEST).toNanos();
+    }
+
     /** Runs the task after this time, unless {@code answer} is complete by then. */
     void add(Duration time, CompletableFuture<?> answer, Runnable task) {
-        long nanos = (time.compareTo(LONGEST) < 0 ? time : LONGEST).toNanos();
-        Deadline added = add(link.nanoTime() + nanos, task);
+        Deadline added = add(link.nanoTime() + nanos(time), task);
         var unused = answer.whenComplete((result, failure) -> remove(added));
     }
 

@@ -1,19 +1,25 @@
 package io.raftkit.session;
 
+import io.raftkit.error.OverloadedException;
 import io.raftkit.spi.SessionLink;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a session accepts further commands while its send window is full because the leader is overloaded.
  *
- * <p>A bulk load that bounds its pending commands should see no refusals, but an unbounded producer must not queue
- * minutes of work. So commands are accepted while the pending ones take at most 1.5 times {@code requestTimeout} at the
- * measured rate of answers; the extra half allows for errors of the measurement. After a refusal, none is accepted
- * until the producer pauses.
+ * <p>A command is accepted while the pending ones, at the measured rate of answers, take no longer than its caller will
+ * wait. Behind a slow state machine, an unbounded producer must not queue minutes of work either, so the limit there is
+ * at most 1.5 times {@code requestTimeout}; the extra half allows for errors of the measurement. After a refusal, only
+ * commands that can wait longer are accepted, until the producer pauses.
  *
  * <p>Not thread-safe: the lock of its {@link ClientSession} guards it.
  */
-final class SessionBacklog {
+public final class SessionBacklog {
+    /** The message of a refusal for slow links or disks. Sessions recognize it, so it must not change. */
+    public static final String UNCOMMITTED = "commands arrive faster than the links and disks commit them: send fewer";
+
+    static final long NO_DEADLINE = Long.MAX_VALUE;
+
     /**
      * A period over which the rate of answers is measured. It begins with an answer, and ends when the commands that
      * were pending then are decided.
@@ -28,7 +34,11 @@ final class SessionBacklog {
     private @Nullable Round previous;
     private @Nullable Round current;
 
-    private boolean isRefusing;
+    private boolean awaitsCommits;
+
+    /** The longest wait that was too short since the refusals began; 0 if there are none. */
+    private long refusedWaitNanos;
+
     private long refusedAt;
 
     SessionBacklog(CommandWindow window, SessionLink link) {
@@ -41,7 +51,8 @@ final class SessionBacklog {
         if (window.isEmpty()) {
             previous = null;
             current = null;
-            isRefusing = false;
+            awaitsCommits = false;
+            refusedWaitNanos = 0;
         } else if (current == null || window.oldest() - current.firstSequence >= current.commands) {
             Round next = new Round(link.nanoTime(), window.oldest(), window.size());
             previous = current == null ? next : current;
@@ -49,8 +60,18 @@ final class SessionBacklog {
         }
     }
 
+    /** Records that the leader has refused a command because of its backlog. */
+    void refused(OverloadedException refusal) {
+        awaitsCommits = String.valueOf(refusal.getMessage()).contains(UNCOMMITTED);
+    }
+
+    /** Whether the commands wait for links or disks, and not for the state machine. */
+    boolean awaitsCommits() {
+        return awaitsCommits && window.isThrottled();
+    }
+
     /** Whether a new command is accepted. If not, the refusal is recorded. */
-    boolean admits() {
+    boolean admits(long maxWaitNanos) {
         if (!window.isAtSendLimit() || previous == null) {
             return true;
         }
@@ -58,11 +79,15 @@ final class SessionBacklog {
         long timeout = link.requestTimeout().toNanos();
         long measured = now - previous.begunAt;
         long nanosPerCommand = measured / (window.oldest() - previous.firstSequence + 1);
-        boolean isTooLong = measured >= timeout / 10 && nanosPerCommand > (timeout + timeout / 2) / window.size();
-        isRefusing = isTooLong || (isRefusing && now - refusedAt < timeout / 5);
-        if (isRefusing) {
-            refusedAt = now;
+        long wait = awaitsCommits ? maxWaitNanos : Math.min(maxWaitNanos, timeout + timeout / 2);
+        if (now - refusedAt >= timeout / 5) {
+            refusedWaitNanos = 0;
         }
-        return !isRefusing;
+        if (measured >= timeout / 10 && nanosPerCommand > wait / window.size()) {
+            refusedWaitNanos = Math.max(refusedWaitNanos, wait);
+        }
+        boolean isAccepted = wait > refusedWaitNanos;
+        refusedAt = isAccepted ? refusedAt : now;
+        return isAccepted;
     }
 }

@@ -115,9 +115,20 @@ public sealed interface SessionRequest {
         return !encoded.isEmpty() && encoded.at(0) == OPEN;
     }
 
+    /** Whether an encoded request is a {@link KeepAlive}. */
+    static boolean renews(Bytes encoded) {
+        return !encoded.isEmpty() && encoded.at(0) == KEEP_ALIVE;
+    }
+
     /** Whether the encoded request has a command for the state machine. */
     static boolean hasCommand(Bytes encoded) {
         return !encoded.isEmpty() && (encoded.at(0) == APPLY || encoded.at(0) == APPLY_PREPARED);
+    }
+
+    /** The session to which an encoded request belongs; 0 if it belongs to none. */
+    static long sessionOf(Bytes encoded) {
+        byte kind = encoded.length() > Long.BYTES ? encoded.at(0) : OPEN;
+        return kind == OPEN || kind == EXPIRE || kind == DECLARE ? 0 : encoded.longAt(1);
     }
 
     /** The encoded form. */
