@@ -62,6 +62,11 @@ public final class NodeLimits {
         return open(shared -> shared.inFlightTo(peer));
     }
 
+    /** The uncommitted commands of all groups of the host; a new count for a standalone node. */
+    public SharedPipeline pipeline() {
+        return host == null ? new SharedPipeline() : host.pipeline;
+    }
+
     private Budget open(Function<SharedLimits, SharedBudget> kind) {
         if (host == null) {
             return new Budget();

@@ -16,6 +16,7 @@ public final class SharedLimits {
     final SharedBudget inboxes;
     final SharedBudget logTails;
     final SharedBudget events;
+    final SharedPipeline pipeline = new SharedPipeline();
 
     // Taking and fetching snapshots have separate permits, because a follower may wait for a snapshot that the leader
     // has yet to take.

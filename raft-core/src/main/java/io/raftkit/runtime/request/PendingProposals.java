@@ -2,6 +2,7 @@ package io.raftkit.runtime.request;
 
 import io.raftkit.consensus.CommandStamp;
 import io.raftkit.consensus.Effect;
+import io.raftkit.consensus.Input;
 import io.raftkit.consensus.Message;
 import io.raftkit.consensus.Message.Outcome;
 import io.raftkit.error.InvalidRequestException;
@@ -53,12 +54,6 @@ public final class PendingProposals {
 
     /** Heap bytes per request, besides the command: future, ids, message. */
     private static final long OVERHEAD_BYTES = 256;
-
-    /**
-     * The overload message. It is also sent as the result of a refused forwarded proposal; earlier releases ignore it.
-     */
-    private static final String BACKLOG =
-            "the leader gets commands faster than its state machine applies them: send fewer";
 
     /** The future of a client's command. It is returned directly, so that each command allocates only one future. */
     abstract static class Answer<T> extends EffectFuture<T> {
@@ -143,6 +138,7 @@ public final class PendingProposals {
     private final Deque<Batch> accepted = new ArrayDeque<>();
 
     private final PendingRequests<Request> requests;
+    private final CommitBacklog commits;
     private final ProposalLoadShedder shedder;
     private final NodeSettings settings;
     private final Inbox inbox;
@@ -170,12 +166,13 @@ public final class PendingProposals {
         this.availability = availability;
         this.isOwnThread = loops.isOwnThread();
         this.requests = new PendingRequests<>(settings, loops);
-        this.shedder = new ProposalLoadShedder(
-                settings.config().requestTimeout(), apply, inbox, availability, lifecycle, this::refuse);
+        this.commits = new CommitBacklog(settings, inbox, raft);
+        this.shedder = new ProposalLoadShedder(settings, apply, inbox, commits, availability, lifecycle, this::refuse);
     }
 
-    private void refuse(Proposal proposal) {
-        decide(proposal.id(), Outcome.OVERLOADED, 0, Bytes.utf8(BACKLOG), null);
+    /** The reason is sent as the result of a forwarded proposal. */
+    private void refuse(Proposal proposal, String reason) {
+        decide(proposal.id(), Outcome.OVERLOADED, 0, Bytes.utf8(reason), null);
     }
 
     /** The number of commands that the apply loop has refused for an overload. From any thread. */
@@ -226,8 +223,18 @@ public final class PendingProposals {
     /** Proposes a command of a client, which is also told the index. */
     CompletableFuture<Applied> apply(Bytes command, boolean isOfSession, int checkedBy) {
         ResultWithIndex answer = new ResultWithIndex(isOwnThread);
-        shedder.offer(open(command, isOfSession, checkedBy, answer));
+        offer(open(command, isOfSession, checkedBy, answer));
         return answer;
+    }
+
+    /**
+     * If a renewal has to wait behind the commands of its session, a copy goes ahead, so that the leader does not
+     * expire the session meanwhile. The client must not get its answer: it would take those commands for lost.
+     */
+    private void offer(Proposal proposal) {
+        if (shedder.offer(proposal) && proposal.isOfSession() && SessionRequest.renews(proposal.command())) {
+            propose(new SessionRequest.KeepAlive(SessionRequest.sessionOf(proposal.command()), 0));
+        }
     }
 
     Proposal open(Bytes command, boolean isOfSession, int checkedBy, Answer<?> answer) {
@@ -285,10 +292,13 @@ public final class PendingProposals {
             } else if (availability.isLeaderWithFullDisk()) {
                 decide(proposal.id(), Outcome.DISK_FULL, 0, Bytes.EMPTY, null);
             } else if (inbox.hasRoomFor(proposal)) {
-                shedder.offer(proposal);
+                offer(proposal);
             } else {
                 decide(proposal.id(), Outcome.OVERLOADED, 0, Bytes.EMPTY, null);
             }
+        }
+        if (shedder.isBusy() && !message.proposals().isEmpty()) { // the core still counts them as contact
+            inbox.offer(new Input.Receive(from, new Message.ForwardProposals(List.of())));
         }
     }
 
@@ -306,7 +316,19 @@ public final class PendingProposals {
         accepted.addAll(later);
     }
 
+    /** Records entries that this node begins to write. On the raft loop. */
+    public void appended(List<LogEntry> entries) {
+        commits.appended(entries);
+    }
+
+    /** Records a new commit index. On the raft loop. */
+    public void committedUpTo(long index) {
+        commits.committed(index);
+    }
+
     public void rejected(Effect.Reject effect) {
+        commits.recount();
+        shedder.advanceSoon();
         Outcome outcome = switch (effect.reason()) {
             case NOT_LEADER, TRANSFERRING -> Outcome.NOT_LEADER;
             case OVERLOADED -> Outcome.OVERLOADED;
@@ -398,10 +420,13 @@ public final class PendingProposals {
     /** Records proposals of this node's clients that are being forwarded to the leader. */
     public void forwarded(Message.ForwardProposals message) {
         requests.forwarded(message.proposals().stream().map(Proposal::id));
+        commits.forwarded(message.proposals());
     }
 
     /** Fails the proposals that were forwarded to the previous leader, which may never answer. */
-    public void leaderChanged() {
+    public void leaderChanged(boolean isLeader) {
+        commits.restart(isLeader);
+        shedder.advanceSoon();
         List<RequestId> unanswered = requests.removeForwarded();
         if (!unanswered.isEmpty()) {
             apply.execute(lifecycle.guard(() -> unanswered.forEach(
@@ -411,6 +436,9 @@ public final class PendingProposals {
 
     /** Completes a forwarded proposal with the leader's answer. */
     public void onResponse(Message.ProposalResponse response) {
+        if (commits.answered(response.request().number())) {
+            shedder.advanceSoon();
+        }
         apply.execute(lifecycle.guard(() -> decide(
                 response.request(), response.outcome(), response.index(), response.result(), response.leader())));
     }
@@ -430,7 +458,7 @@ public final class PendingProposals {
         if (request != null && outcome == Outcome.APPLIED) {
             request.answer().complete(index, result);
         } else if (request != null && outcome == Outcome.OVERLOADED && !result.isEmpty()) {
-            request.answer().completeExceptionally(new OverloadedException(BACKLOG, true));
+            request.answer().completeExceptionally(new OverloadedException(result.toUtf8(), true));
         } else if (request != null) {
             boolean isOfOpenSession = outcome == Outcome.UNSUPPORTED && !SessionRequest.opens(request.command());
             request.answer()
@@ -492,5 +520,6 @@ public final class PendingProposals {
                     "the command may or may not be committed: " + reason.getMessage(), reason.getCause());
         });
         removeUpTo(Long.MAX_VALUE);
+        commits.close();
     }
 }

@@ -4,138 +4,256 @@ import io.raftkit.model.Proposal;
 import io.raftkit.runtime.node.Availability;
 import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.Lifecycle;
-import io.raftkit.session.SessionRequest;
+import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.session.SessionBacklog;
 import io.raftkit.spi.EventLoop;
-import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /**
- * Admits commands to a leader's log while the {@link Backlog} has room. Further commands first queue here in order,
- * because a few slow commands or a cold JVM can distort the backlog's estimate. If a command is still queued at its
- * deadline, the overload is real: all queued commands are refused, and for a while new commands are refused
- * immediately. Thread-safe.
+ * Admits commands while the {@link CommitBacklog} and a leader's {@link Backlog} have room. Further commands first wait
+ * in a queue, so that a peak or a wrong estimate fails none. If one {@linkplain #nanosUntilOverdue waits too long}, the
+ * overload is real: all queued commands are refused, and for a while new commands without room are refused immediately
+ * (ADR 0067). Thread-safe.
  */
 final class ProposalLoadShedder {
-    private record Waiting(Proposal proposal, long deadline) {}
+    private static final String UNAPPLIED =
+            "the leader gets commands faster than its state machine applies them: send fewer";
+
+    /** The longest request that counts as small, such as the release of a lock. */
+    private static final int SMALL_BYTES = 512;
 
     private final Backlog backlog;
-    private final long maxWaitNanos;
+    private final CommitBacklog commits;
+    private final long timeoutNanos;
+
+    /** The period of the timer, and the unit of all short waits: 0.5 s with the defaults. */
+    private final long tickNanos;
+
     private final EventLoop apply;
     private final Inbox inbox;
     private final Availability availability;
-    private final Consumer<Proposal> refuse;
+    private final BiConsumer<Proposal, String> refuse;
+    private final Runnable advance;
     private final Runnable check;
     private final AtomicLong shed = new AtomicLong();
 
     // Written under the lock of this object.
-    private final Deque<Waiting> waiting = new ArrayDeque<>(0);
+    private final ProposalQueue waiting;
     private volatile boolean hasWaiting;
     private boolean isCheckScheduled;
-    private long refusingUntil;
+    private volatile long refusingUntil;
 
-    /** {@code refuse} is called by {@link #offer} or on the apply loop, without the lock. */
+    /** Whether the last command without room lacked it in the {@link CommitBacklog}. */
+    private volatile boolean awaitsCommits;
+
+    private volatile long awaitedCommitsAt;
+
+    /** The sessions of which a small command has passed the queue since {@link #passedSince}. */
+    private final Set<Long> passed = new HashSet<>();
+
+    private long passedSince;
+
+    /** {@code refuse} is called with the reason, by {@link #offer} or on the apply loop, without the lock. */
     ProposalLoadShedder(
-            Duration requestTimeout,
+            NodeSettings settings,
             EventLoop apply,
             Inbox inbox,
+            CommitBacklog commits,
             Availability availability,
             Lifecycle lifecycle,
-            Consumer<Proposal> refuse) {
-        this.backlog = Backlog.ofCommands(requestTimeout);
-        this.maxWaitNanos = requestTimeout.toNanos() / 20;
+            BiConsumer<Proposal, String> refuse) {
+        this.backlog = Backlog.ofCommands(settings.config().requestTimeout());
+        this.commits = commits;
+        this.timeoutNanos = settings.config().requestTimeout().toNanos();
+        this.tickNanos = timeoutNanos / 20;
         this.apply = apply;
         this.inbox = inbox;
         this.availability = availability;
         this.refuse = refuse;
-        this.check = lifecycle.guard(() -> advanceAtDeadline().forEach(this::shed));
+        this.advance = lifecycle.guard(this::advance);
+        this.check = lifecycle.guard(this::check);
+        this.waiting = new ProposalQueue(settings);
         this.refusingUntil = apply.nanoTime();
+        this.passedSince = refusingUntil;
+        this.awaitedCommitsAt = refusingUntil;
     }
 
-    /** Requests that open, renew or end sessions always pass: an overload must not cost a client its locks. */
-    void offer(Proposal proposal) {
-        boolean isExempt = proposal.isOfSession() && !SessionRequest.hasCommand(proposal.command());
-        if (isExempt || (!hasWaiting && takeRoom())) {
+    /** Admits, queues or refuses a proposal. Returns whether it was queued. */
+    boolean offer(Proposal proposal) {
+        if ((!hasWaiting && takeRoom(proposal)) || passes(proposal)) {
             inbox.offer(proposal);
-        } else if (!hold(proposal)) {
-            refuse.accept(proposal);
+            return false;
         }
+        boolean isQueued = hold(proposal);
+        if (!isQueued) {
+            refuse.accept(proposal, reason());
+        }
+        return isQueued;
     }
 
-    private boolean takeRoom() {
+    /** Requests that open, renew or end sessions need no room: an overload must not cost a client its locks. */
+    private boolean takeRoom(Proposal proposal) {
+        if (!ProposalQueue.hasCommand(proposal)) {
+            return true;
+        }
+        if (!commits.hasRoom()) {
+            awaitsCommits = true;
+            awaitedCommitsAt = apply.nanoTime();
+            return false;
+        }
+        if (takeRoomInStateMachine()) {
+            return true;
+        }
+        awaitsCommits = false;
+        return false;
+    }
+
+    private boolean takeRoomInStateMachine() {
         return backlog.admits() || !availability.isLeader();
+    }
+
+    /**
+     * Whether a session's request passes the queue: if it has no command, or is the session's first small one in a tick.
+     * It never passes the session's own commands, which the session would then take for lost.
+     */
+    private synchronized boolean passes(Proposal request) {
+        long session = ProposalQueue.sessionOf(request);
+        if (waiting.hasRequestOf(session)) {
+            return false;
+        }
+        if (!ProposalQueue.hasCommand(request)) {
+            return true;
+        }
+        long now = apply.nanoTime();
+        if (now - passedSince >= tickNanos) {
+            passed.clear();
+            passedSince = now;
+        }
+        return session != 0
+                && awaitsCommits
+                && request.command().length() <= SMALL_BYTES
+                && commits.hasRoomToPass()
+                && passed.add(session)
+                && takeRoomInStateMachine();
     }
 
     private synchronized boolean hold(Proposal proposal) {
         long now = apply.nanoTime();
-        if (now - refusingUntil < 0 || isOverdue(now)) {
+        // Followers limit what they forward. If the leader refused that, they would fill their links with further
+        // tries.
+        boolean mayRefuse = ProposalQueue.hasCommand(proposal) && (!awaitsCommits || waiting.exceedsOwnShare(proposal));
+        if (mayRefuse && (now - refusingUntil < 0 || isOverdue(now))) {
             refusing(now);
             return false;
         }
-        // With the defaults: at least 0.5 s, and until the backlog is 1.5 s old. The wait is kept short because a
-        // session accumulates commands until one is refused.
-        long wait = Math.max(maxWaitNanos, backlog.begunAt() + 3 * maxWaitNanos - now);
-        waiting.add(new Waiting(proposal, now + wait));
+        if (!waiting.hasRoomFor(proposal)) {
+            return false;
+        }
+        waiting.add(proposal, now);
         hasWaiting = true;
-        admitWaiting(now); // the apply loop may have made room meanwhile
+        admitWaiting(now); // there may be room meanwhile
         return true;
     }
 
+    /**
+     * A command waits for links and disks as long as it can still be answered in time. For the state machine, it waits a
+     * tick, and until the backlog is three ticks old: a session accumulates commands until one is refused.
+     */
+    private long nanosUntilOverdue(long now) {
+        long waited = waiting.longestWait(now);
+        long left = timeoutNanos - Math.max(tickNanos, commits.expectedNanos()) - waited;
+        if (awaitsCommits) {
+            return left;
+        }
+        long forStateMachine = Math.min(waited, now - awaitedCommitsAt);
+        return Math.min(left, Math.max(tickNanos - forStateMachine, backlog.begunAt() + 3 * tickNanos - now));
+    }
+
     private boolean isOverdue(long now) {
-        return !waiting.isEmpty() && now - waiting.getFirst().deadline() >= 0;
+        return !waiting.isEmpty() && nanosUntilOverdue(now) <= 0;
     }
 
     private void refusing(long now) {
-        refusingUntil = now + 4 * maxWaitNanos;
-        backlog.refused();
+        refusingUntil = now + 4 * tickNanos;
+        if (awaitsCommits) {
+            commits.pace.refusingUntil(refusingUntil);
+        } else {
+            backlog.refused();
+        }
+    }
+
+    private String reason() {
+        return awaitsCommits ? SessionBacklog.UNCOMMITTED : UNAPPLIED;
     }
 
     /** Calls {@link Backlog#served}, and then admits or refuses queued commands. On the apply loop. */
     void served(int count, long left, long begun, long now) {
         backlog.served(count, left, begun, now);
         if (hasWaiting) {
-            advance().forEach(this::shed);
+            advance();
         }
     }
 
-    private void shed(Proposal proposal) {
-        shed.incrementAndGet();
-        refuse.accept(proposal);
+    /** Admits or refuses queued commands on the apply loop, after the {@link CommitBacklog} has shrunk. */
+    void advanceSoon() {
+        if (hasWaiting) {
+            apply.execute(advance);
+        }
+    }
+
+    /** Whether commands are queued or refused now. */
+    boolean isBusy() {
+        return hasWaiting || apply.nanoTime() - refusingUntil < 0;
     }
 
     long shedCommands() {
         return shed.get();
     }
 
-    private synchronized List<Proposal> advanceAtDeadline() {
-        isCheckScheduled = false;
-        return advance();
+    private void check() {
+        synchronized (this) {
+            isCheckScheduled = false;
+        }
+        advance();
     }
 
-    /** Admits queued commands while there is room. If the oldest is overdue, removes and returns all, to be refused. */
-    private synchronized List<Proposal> advance() {
-        long now = apply.nanoTime();
-        List<Proposal> refused = List.of();
-        if (isOverdue(now)) {
-            refused = waiting.stream().map(Waiting::proposal).toList();
-            waiting.clear();
-            refusing(now);
+    /** Admits queued commands while there is room. If the oldest is overdue, refuses all. */
+    private void advance() {
+        List<Proposal> refused = new ArrayList<>();
+        String reason = reason();
+        synchronized (this) {
+            long now = apply.nanoTime();
+            if (isOverdue(now)) {
+                refusing(now);
+                while (!waiting.isEmpty()) {
+                    refused.add(waiting.remove());
+                }
+            }
+            admitWaiting(now);
         }
-        admitWaiting(now);
-        return refused;
+        for (Proposal proposal : refused) {
+            shed.incrementAndGet();
+            if (ProposalQueue.hasCommand(proposal)) {
+                refuse.accept(proposal, reason);
+            } else {
+                inbox.offer(proposal);
+            }
+        }
     }
 
     private void admitWaiting(long now) {
-        while (!waiting.isEmpty() && takeRoom()) {
-            inbox.offer(waiting.remove().proposal());
+        while (!waiting.isEmpty() && takeRoom(waiting.next())) {
+            inbox.offer(waiting.remove());
         }
         hasWaiting = !waiting.isEmpty();
         if (hasWaiting && !isCheckScheduled) {
             isCheckScheduled = true;
-            apply.schedule(waiting.getFirst().deadline() - now, check);
+            apply.schedule(Math.min(tickNanos, nanosUntilOverdue(now)), check);
         }
     }
 }

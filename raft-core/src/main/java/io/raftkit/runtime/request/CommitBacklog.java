@@ -1,0 +1,230 @@
+package io.raftkit.runtime.request;
+
+import io.raftkit.model.LogEntry;
+import io.raftkit.model.Proposal;
+import io.raftkit.runtime.limits.Budget;
+import io.raftkit.runtime.limits.SharedPipeline;
+import io.raftkit.runtime.node.HeapBytes;
+import io.raftkit.runtime.node.Inbox;
+import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.spi.EventLoop;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Counts the commands that wait for links and disks, and limits them by the {@link CommitPace}, as {@link Backlog} does
+ * for the state machine. A leader counts its commands until they are committed, and a follower those that it has
+ * forwarded until they are answered; then they are <i>settled</i>. On a host, the limit applies to all groups together.
+ *
+ * <p>Thread-safe. While there is room, the lock is taken for batches only.
+ */
+final class CommitBacklog {
+    /** Longer batches are split, so that a slow link makes room steadily. */
+    private static final long MAX_BATCH_BYTES = 64 << 10;
+
+    /**
+     * Commands that were appended or forwarded together.
+     *
+     * @param key the log index or the request number of the last one
+     * @param sendNanos how long before them the last settled batch had been added
+     * @param settledBefore {@link SharedPipeline#settledBytes} at {@code addedAt}
+     */
+    private record Batch(long key, long bytes, long addedAt, long sendNanos, long settledBefore, boolean isAlone) {}
+
+    final CommitPace pace;
+
+    private final long shortestProbeNanos;
+    private final Inbox inbox;
+    private final EventLoop clock;
+    private final SharedPipeline pipeline;
+
+    /** The bytes of this node that {@link #pipeline} counts. They lag by less than {@link Budget#SHARE}. */
+    private final AtomicLong counted = new AtomicLong();
+
+    /** The keys of the forwarded {@link #batches}. */
+    private final Set<Long> awaited = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean isClosed;
+
+    // Written under the lock of this object.
+    private final Deque<Batch> batches = new ArrayDeque<>(0);
+    private volatile long bytes;
+    private volatile boolean isLeader;
+    private long lastSettledAddedAt;
+
+    CommitBacklog(NodeSettings settings, Inbox inbox, EventLoop clock) {
+        this.pace = new CommitPace(settings.config().requestTimeout(), clock.nanoTime());
+        this.shortestProbeNanos = settings.config().requestTimeout().toNanos() / 20;
+        this.inbox = inbox;
+        this.clock = clock;
+        this.pipeline = settings.limits().pipeline();
+    }
+
+    /** Whether one more command may enter the inbox. */
+    boolean hasRoom() {
+        if (isWithin(pace.limit())) {
+            return true;
+        }
+        if (bytes > 0) {
+            pace.full(clock.nanoTime());
+        }
+        return !isLeader && needsProbe();
+    }
+
+    /** Whether a command that passes the waiting ones may enter the inbox. */
+    boolean hasRoomToPass() {
+        return isWithin(pace.limit() + pace.limit() / 2 + Budget.SHARE);
+    }
+
+    /** See {@link CommitPace#expectedNanos}. */
+    long expectedNanos() {
+        return pace.expectedNanos(pipeline.bytes());
+    }
+
+    /**
+     * The other groups of a host must not starve this one, so it may use its share of the limit even if they have taken
+     * the rest. That is at least one command, which is too much if there are many groups: they then take turns, as their
+     * measurements expire.
+     */
+    private boolean isWithin(long limit) {
+        long own = bytes + inbox.proposalBytes();
+        if (own - counted.get() >= Budget.SHARE) {
+            count(own);
+        }
+        long all = pipeline.bytes() - counted.get() + own;
+        if (all <= limit) {
+            return true;
+        }
+        return own <= limit / Math.max(1, pipeline.busyGroups())
+                && (all <= limit + limit / 2 || !pace.isTooSlow(clock.nanoTime()));
+    }
+
+    /**
+     * Whether to forward one more command although there is no room. The others may be lost, and only an answer to a
+     * later one shows that. The pauses between such probes double.
+     */
+    private synchronized boolean needsProbe() {
+        if (batches.isEmpty() || inbox.proposalBytes() > 0) {
+            return false;
+        }
+        long lastAt = batches.getLast().addedAt();
+        long pause =
+                Math.max(2 * pace.lastLatency(), lastAt - batches.getFirst().addedAt());
+        return clock.nanoTime() - lastAt >= Math.max(shortestProbeNanos, pause);
+    }
+
+    void appended(List<LogEntry> entries) {
+        if (!isLeader) {
+            return;
+        }
+        long now = clock.nanoTime();
+        long size = 0;
+        for (int i = 0; i < entries.size(); i++) {
+            LogEntry entry = entries.get(i);
+            size += HeapBytes.of(entry);
+            if (size >= MAX_BATCH_BYTES || i == entries.size() - 1) {
+                add(entry.index(), size, entries.size() == 1, now);
+                size = 0;
+            }
+        }
+        recount();
+    }
+
+    /** Counts only commands, because the leader may answer other requests ahead of them. */
+    void forwarded(List<Proposal> proposals) {
+        List<Proposal> commands =
+                proposals.stream().filter(ProposalQueue::hasCommand).toList();
+        long now = clock.nanoTime();
+        long size = 0;
+        for (int i = 0; i < commands.size(); i++) {
+            Proposal command = commands.get(i);
+            size += Inbox.sizeOf(command);
+            if (size >= MAX_BATCH_BYTES || i == commands.size() - 1) {
+                awaited.add(command.id().number());
+                add(command.id().number(), size, commands.size() == 1, now);
+                size = 0;
+            }
+        }
+        recount();
+    }
+
+    private synchronized void add(long key, long size, boolean isSingle, long now) {
+        lastSettledAddedAt = batches.isEmpty() ? now : lastSettledAddedAt;
+        boolean isAlone = isSingle && batches.isEmpty() && pipeline.bytes() == counted.get();
+        batches.add(new Batch(key, size, now, now - lastSettledAddedAt, pipeline.settledBytes(), isAlone));
+        bytes += size;
+    }
+
+    void committed(long index) {
+        if (isLeader) {
+            settleWhile(() -> batches.getFirst().key() <= index);
+        }
+    }
+
+    /** Records the leader's answer to a forwarded request, and returns whether that has made room. */
+    boolean answered(long number) {
+        boolean endsBatch = awaited.contains(number);
+        if (endsBatch) {
+            settleWhile(() -> awaited.contains(number));
+        }
+        return endsBatch;
+    }
+
+    private synchronized void settleWhile(BooleanSupplier isFirstSettled) {
+        Batch first = batches.peekFirst();
+        Batch last = null;
+        long size = 0;
+        while (!batches.isEmpty() && isFirstSettled.getAsBoolean()) {
+            last = batches.remove();
+            size += last.bytes();
+            if (!isLeader) {
+                awaited.remove(last.key());
+            }
+        }
+        if (first == null || last == null) {
+            return;
+        }
+        long now = clock.nanoTime();
+        long longest = now - first.addedAt();
+        long gap = Math.min(longest, pipeline.quietNanos(now));
+        long settled = pipeline.settled(size, now) - last.settledBefore();
+        pace.measure(
+                new CommitPace.Sample(now - last.addedAt(), longest, last.isAlone(), settled, last.sendNanos(), gap),
+                now);
+        lastSettledAddedAt = last.addedAt();
+        bytes -= size;
+        recount();
+    }
+
+    /** Forgets the backlog, because the leader has changed. */
+    synchronized void restart(boolean isLeaderNow) {
+        isLeader = isLeaderNow;
+        batches.clear();
+        awaited.clear();
+        bytes = 0;
+        pace.restart(isLeaderNow, clock.nanoTime());
+        recount();
+    }
+
+    /** Tells the other groups of the host how many bytes this one has on the way. */
+    void recount() {
+        count(bytes + inbox.proposalBytes());
+    }
+
+    private void count(long own) {
+        pipeline.changed(counted.getAndSet(own), own);
+        if (isClosed) {
+            pipeline.changed(counted.getAndSet(0), 0);
+        }
+    }
+
+    void close() {
+        isClosed = true;
+        count(0);
+    }
+}

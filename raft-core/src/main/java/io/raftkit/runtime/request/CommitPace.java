@@ -1,0 +1,142 @@
+package io.raftkit.runtime.request;
+
+import java.time.Duration;
+
+/**
+ * Decides from the latency of commands how many bytes may be on the way to a commit (ADR 0067).
+ *
+ * <p>The limit is what the measured rate delivers in the {@linkplain #allowedNanos allowed time}. So it grows while
+ * commands take less than that time, and shrinks while they take more. Times in comments are those of the default
+ * {@code requestTimeout}.
+ *
+ * <p>The lock of its {@link CommitBacklog} guards {@link #restart} and {@link #measure}; the rest is thread-safe.
+ */
+final class CommitPace {
+    /** The least limit while commands do not queue, because the measured rate is then only that of the clients. */
+    private static final long GUESS_BYTES = 2 << 20;
+
+    /**
+     * What a commit, or an answer of the leader, shows.
+     *
+     * @param latency the time of the newest of its commands
+     * @param longestLatency the time of the oldest one
+     * @param isAlone whether it was a single command that had the links and disks to itself
+     * @param bytes all bytes that were settled during {@code latency}
+     * @param sendNanos the time in which those bytes had been admitted
+     * @param gap for how long no command was settled before
+     */
+    record Sample(long latency, long longestLatency, boolean isAlone, long bytes, long sendNanos, long gap) {}
+
+    private final long timeoutNanos;
+    private boolean isLeader;
+
+    /** The latency without a backlog: the lowest since a command was alone. */
+    private long baseNanos;
+
+    /** Stands in for {@link #baseNanos} if syncs become slow while no command is ever alone. */
+    private long syncNanos;
+
+    private volatile long lastLatency;
+    private volatile long limit = GUESS_BYTES;
+
+    /** In bytes per nanosecond. */
+    private volatile double rate;
+
+    /** The lower of the last two latencies, because one may have been a stall; 0 unless commands queue. */
+    private volatile long lastingLatency;
+
+    private volatile boolean exceedsAllowed;
+
+    /** Until when commands count as queuing for the links or disks. */
+    private volatile long saturatedUntil;
+
+    private volatile long refusingUntil;
+
+    CommitPace(Duration requestTimeout, long now) {
+        this.timeoutNanos = requestTimeout.toNanos();
+        this.saturatedUntil = now;
+        this.refusingUntil = now;
+    }
+
+    long limit() {
+        return limit;
+    }
+
+    long lastLatency() {
+        return lastLatency;
+    }
+
+    /** How long a command will take behind this many bytes; 0 unless commands queue. */
+    long expectedNanos(long bytesAhead) {
+        return Math.min(lastingLatency, (long) (bytesAhead / rate));
+    }
+
+    /** Whether the last two measurements are recent, and show more latency than is allowed. */
+    boolean isTooSlow(long now) {
+        return exceedsAllowed && isSaturated(now);
+    }
+
+    private boolean isSaturated(long now) {
+        return now - saturatedUntil < 0;
+    }
+
+    /** Records that a command has found no room. The limit then keeps the latency low, which hides the saturation. */
+    void full(long now) {
+        if (isSaturated(now)) {
+            saturatedUntil = now + 3 * timeoutNanos / 10;
+        }
+    }
+
+    void refusingUntil(long time) {
+        refusingUntil = time;
+    }
+
+    void measure(Sample sample, long now) {
+        long latency = sample.latency();
+        if (!sample.isAlone() && sample.longestLatency() > 3 * unloadedNanos() + timeoutNanos / 100) {
+            saturatedUntil = now + 3 * timeoutNanos / 10;
+        }
+        boolean isSaturated = isSaturated(now);
+        baseNanos = sample.isAlone() ? latency : Math.min(baseNanos, latency);
+        syncNanos = Math.min(latency, nextSyncNanos(sample.gap()));
+        lastingLatency = isSaturated ? Math.min(latency, lastLatency) : 0;
+        exceedsAllowed = lastingLatency > allowedNanos();
+        lastLatency = latency;
+
+        // Delayed acknowledgements arrive faster than their commands were sent.
+        rate = sample.bytes() / (1.0 + (isSaturated ? Math.max(latency, sample.sendNanos()) : latency));
+        // The leader's state machine delays a follower's commands too, so a follower is generous until it refuses.
+        long least = isSaturated && (isLeader || now - refusingUntil < 0) ? 0 : GUESS_BYTES;
+        limit = Math.max(least, (long) Math.min(Long.MAX_VALUE / 2.0, rate * allowedNanos()));
+    }
+
+    /**
+     * Approaches the time between two commits. On a throttled disk, that time grows with the limit, and a sync of 3 s
+     * would cause an election. So the estimate grows slowly, and begins again after a gap of 1.5 s.
+     */
+    private long nextSyncNanos(long gap) {
+        return gap > 3 * timeoutNanos / 20 ? 0 : Math.max(syncNanos, Math.min(gap, syncNanos + gap / 4));
+    }
+
+    private long unloadedNanos() {
+        return Math.max(baseNanos, syncNanos);
+    }
+
+    /**
+     * How long commands may take: 1 s at the leader. A forwarded command takes twice that, because its answer queues on
+     * the same link as its entry, so a follower allows 3 s. Latency alone is no overload, so slow syncs and long links
+     * get more.
+     */
+    private long allowedNanos() {
+        return Math.max((isLeader ? 1 : 3) * timeoutNanos / 10, 3 * unloadedNanos());
+    }
+
+    /** Forgets the rate, because the leader has changed. */
+    void restart(boolean isLeaderNow, long now) {
+        isLeader = isLeaderNow;
+        limit = GUESS_BYTES;
+        lastingLatency = 0;
+        lastLatency = 0;
+        saturatedUntil = now;
+    }
+}
