@@ -21,7 +21,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: ${{ fromJSON(github.event_name == 'schedule' && '["search", "slow", "life"]' || '["check", "quick", "full", "bundle", "seeds", "releases"]') }}
+        stage: ${{ fromJSON(github.event_name == 'schedule' && '["search", "slow", "life"]' || '["check", "quick", "full", "seeds", "system", "releases"]') }}
     steps:
       - run: apt-get update -qq && apt-get install -y -qq git curl unzip openssl procps
       - uses: actions/checkout@v4

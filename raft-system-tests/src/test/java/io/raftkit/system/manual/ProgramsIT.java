@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag("full")
 @Tag("serial") // fills both cores
+@Tag("everyChange") // in the stage full, unlike the other serial tests
 class ProgramsIT {
     private static final String CLASS_PATH = "." + File.pathSeparator + System.getProperty("java.class.path");
     private static final String EXAMPLES = "raft-examples/src/main/java/io/raftkit/examples/quickstart/";
