@@ -86,6 +86,8 @@ public final class Session implements AutoCloseable {
      *
      * <p>If the command was definitely not appended within {@code requestTimeout} or {@code maxWait}, for instance
      * because there was no leader, the session withdraws it, and the future fails with the reason of the last attempt.
+     * For overloaded links or disks, it waits for all of {@code maxWait}. In any overload, the future fails early with
+     * {@code OverloadedException} if the command cannot be answered within {@code maxWait}.
      * If it may have been appended, but has no outcome after {@code maxWait}, the future fails with
      * {@link UndecidedException}, and the session keeps sending the command. {@link #ask} for the outcome later: the
      * exception's handle is enough, also in another process.

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkit.Consistency;
 import io.raftkit.RaftNode;
 import io.raftkit.Session;
+import io.raftkit.error.NotLeaderException;
 import io.raftkit.error.OverloadedException;
 import io.raftkit.error.ReadTimeoutException;
 import io.raftkit.fixtures.Echo;
@@ -184,6 +185,18 @@ class BusyStateMachineTest {
                 .hasSizeBetween(390, 500)
                 .noneMatch(CompletableFuture::isCompletedExceptionally);
         assertThat(cluster.get(send.apply(taking(50)))).isEqualTo(taking(50));
+    }
+
+    @Test
+    void aSessionWithDeadlinesIsServedAtTheCapacityAndReportsAnOverload() {
+        Session session = cluster.get(Session.open(leader));
+        var sent = every(10, 40_000, at -> session.propose(taking(20), Duration.ofSeconds(5)));
+
+        cluster.pass(Duration.ofSeconds(50));
+
+        assertThat(sent.subList(2000, 4000).stream().filter(each -> !each.isCompletedExceptionally()))
+                .hasSizeGreaterThan(900);
+        assertThat(sent).noneMatch(each -> BusyLeader.failureOf(each) instanceof NotLeaderException);
     }
 
     /** The rows that all imports have pending take 8 s, less than {@code requestTimeout}. */
