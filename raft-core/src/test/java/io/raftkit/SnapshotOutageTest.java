@@ -3,6 +3,7 @@ package io.raftkit;
 import static io.raftkit.fixtures.VirtualCluster.ELECTION_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkit.consensus.Message;
 import io.raftkit.error.StorageException;
 import io.raftkit.fixtures.BareSnapshotStore;
 import io.raftkit.fixtures.Text;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -52,6 +54,11 @@ class SnapshotOutageTest {
     private int intactCopy;
 
     private @Nullable Snapshot intact;
+
+    /** The snapshots that members have offered on request. */
+    private final List<Snapshot> offered = new ArrayList<>();
+
+    private boolean areElectionsLost;
 
     /** Makes the snapshots of n3 differ from the others', as the order of a hash map may. */
     private String padding = "";
@@ -118,7 +125,15 @@ class SnapshotOutageTest {
                 id,
                 builder -> (id.equals("n3") ? builder.snapshots(remote).stateMachine(new Padded()) : builder)
                         .members(IDS.stream().map(VirtualCluster::endpoint).toList())
+                        .transport(cluster.losing(id, this::isLost))
                         .config(RaftConfig.builder().trailingEntries(0).build()));
+    }
+
+    private boolean isLost(Message message) {
+        if (message instanceof Message.StateOffer offer && offer.snapshot() != null) {
+            offered.add(offer.snapshot());
+        }
+        return areElectionsLost && message instanceof Message.RequestPreVote;
     }
 
     private RaftNode n3() {
@@ -239,6 +254,29 @@ class SnapshotOutageTest {
         cluster.pass(Duration.ofSeconds(40));
         assertThat(copies).isOne();
         assertThat(cluster.text(n3().query(Bytes.EMPTY))).isEqualTo("ab");
+    }
+
+    /** Only a leader may supply such a snapshot, because the log must be reset with it. */
+    @Test
+    void copyThatIsAheadOfTheLogIsNotFetched() {
+        cluster.get(n3().snapshot());
+        cluster.stop("n3");
+        write("b");
+        cluster.get(cluster.node("n1").snapshot());
+        areElectionsLost = true;
+        cluster.stop("n2");
+        cluster.await(() -> cluster.node("n1").status().leader() == null);
+        fault = Fault.OPEN;
+        intactCopy = 1;
+        start("n3");
+
+        cluster.pass(Duration.ofSeconds(70));
+        assertThat(offered)
+                .anyMatch(snapshot -> snapshot.index() > n3().status().lastIndex());
+        assertThat(copies).isZero();
+
+        areElectionsLost = false;
+        assertWaitsAndThenHas("ab");
     }
 
     @Test

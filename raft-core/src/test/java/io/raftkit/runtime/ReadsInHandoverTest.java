@@ -4,11 +4,13 @@ import static io.raftkit.fixtures.VirtualCluster.ELECTION_TIMEOUT;
 import static io.raftkit.fixtures.VirtualCluster.HEARTBEAT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkit.Consistency;
 import io.raftkit.consensus.Message;
 import io.raftkit.error.NotLeaderException;
 import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.RequestId;
 import io.raftkit.spi.Envelope;
 import io.raftkit.spi.Transport;
 import java.lang.reflect.InvocationHandler;
@@ -97,6 +99,28 @@ class ReadsInHandoverTest {
         beginHandover((to, message) -> to.value().equals("c") && !(message instanceof Message.ReadIndexResponse));
 
         assertAnsweredAfterTheDelay(List.of(read("c")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void retriedReadMayUseTheLeaseOnlyIfItsClientAllowsThat(boolean allowsLease) {
+        List<Message.ReadIndex> sent = new ArrayList<>();
+        beginHandover((to, message) -> {
+            if (message instanceof Message.ReadIndex request) {
+                sent.add(request);
+            }
+            return to.value().equals("c") && !(message instanceof Message.ReadIndexResponse);
+        });
+        sent.clear();
+
+        Consistency consistency = allowsLease ? Consistency.LEASE : Consistency.LINEARIZABLE;
+        assertAnsweredAfterTheDelay(List.of(cluster.node("c").query(Bytes.EMPTY, consistency)));
+
+        RequestId read = sent.get(0).requests().get(0); // the health probes have other ids
+        assertThat(sent)
+                .filteredOn(request -> request.requests().contains(read))
+                .hasSizeGreaterThan(1)
+                .allMatch(request -> request.mayUseLease() == allowsLease);
     }
 
     @Test
