@@ -3,6 +3,7 @@ package io.raftkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.fixtures.Eventually;
+import io.raftkit.fixtures.StoppableClock;
 import io.raftkit.fixtures.Text;
 import io.raftkit.memory.MemoryLogStore;
 import io.raftkit.memory.MemoryNetwork;
@@ -31,6 +32,8 @@ class LockedCloseIT {
     private static final NodeId N1 = NodeId.of("n1");
 
     private final MemorySnapshotStore store = new MemorySnapshotStore();
+    private final RaftHostBuilder hostBuilder = RaftHost.builder();
+    private Runnable beforeClose = () -> {};
     private volatile boolean isStopping;
 
     private RaftNode start(StateMachine machine) {
@@ -115,13 +118,13 @@ class LockedCloseIT {
     /** The captures need more than half of the timeout, but the caller can still save all groups. */
     @Test
     void slowCapturesThatNeedTheLockStayWithTheCaller() {
+        StoppableClock clock = new StoppableClock();
+        hostBuilder.loops(clock);
+        beforeClose = clock::stop;
         AtomicInteger calls = new AtomicInteger();
         Runnable slowlyLocked = () -> {
             takeLock();
-            long end = System.nanoTime()
-                    + Duration.ofMillis(calls.getAndIncrement() == 0 ? 2600 : 20)
-                            .toNanos();
-            Eventually.holds("the state is copied", () -> System.nanoTime() - end >= 0);
+            clock.advance(Duration.ofMillis(calls.getAndIncrement() == 0 ? 2600 : 20));
         };
 
         assertLockedHostSavesAll(Duration.ofSeconds(5), slowlyLocked, () -> {});
@@ -132,7 +135,7 @@ class LockedCloseIT {
     private void assertLockedHostSavesAll(Duration timeout, Runnable inCaptureAndClose, Runnable inWrite) {
         AtomicInteger released = new AtomicInteger();
         Map<GroupId, MemorySnapshotStore> stores = new ConcurrentHashMap<>();
-        RaftHost host = RaftHost.builder()
+        RaftHost host = hostBuilder
                 .id(N1)
                 .address("n1:7000")
                 .log(new MemorySharedLog())
@@ -166,6 +169,7 @@ class LockedCloseIT {
             write(host.group("g" + i).members("n1=n1:7000").start());
         }
 
+        beforeClose.run();
         synchronized (this) {
             isStopping = true;
             host.close();
