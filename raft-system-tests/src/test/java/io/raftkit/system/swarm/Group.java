@@ -35,9 +35,6 @@ public interface Group {
     /** Whether no change of its members is under way. */
     boolean isSettled();
 
-    /** Removes a replica on a host that is no member, unless a move is under way. */
-    default void clean(NodeId server) {}
-
     /** The machines that have a disk for this group, whether they are members or not. */
     List<NodeId> servers();
 

@@ -3,6 +3,7 @@ package io.raftkit.system.swarm;
 import io.raftkit.RaftNode;
 import io.raftkit.model.Levels;
 import io.raftkit.model.NodeHealth.Cause;
+import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.model.Risk;
@@ -15,6 +16,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -37,6 +40,8 @@ final class Operator {
 
     /** A replica that is no member gets so many rounds to disappear by itself. */
     private static final int ROUNDS_TO_LEAVE = 24;
+
+    private static final Pattern CLEAN_ADVICE = Pattern.compile("failed move, run 'raftkit host clean ([^']+)'");
 
     /** Longer than the 30 s for which a node remembers another cluster, on a slow clock. */
     private static final int MAX_TIMEOUTS_UNTIL_HEALTHY = 500;
@@ -242,10 +247,8 @@ final class Operator {
             if (!swarm.hasFaults() && (needsBackup || DivergenceRepair.isOutvoted(node))) {
                 call(); // damage or a difference may be found long after its cause
             }
-            if (!swarm.hasFaults()
-                    && now.getOrDefault(Cause.NOT_A_MEMBER, 0) >= ROUNDS_TO_LEAVE
-                    && isStranded(replica, node)) {
-                replica.group.clean(replica.id()); // also if no feature has called the operator
+            if (!swarm.hasFaults() || startsMachines) { // also if no feature has called the operator
+                cleanIfAdvised(node, now.getOrDefault(Cause.NOT_A_MEMBER, 0));
             }
             now.forEach((problem, age) -> {
                 if (acts
@@ -291,8 +294,6 @@ final class Operator {
             case NOT_A_MEMBER -> {
                 if (node.health().reason().contains(Extension.OLD_VERSION)) {
                     versions.upgrade(replica.id());
-                } else if (startsMachines && isStranded(replica, node)) {
-                    replica.group.clean(replica.id());
                 } else if (startsMachines
                         && swarm.world() instanceof ClusterWorld) { // with the present list of members
                     swarm.restart(replica.machine);
@@ -357,13 +358,16 @@ final class Operator {
     }
 
     /**
-     * The target of a failed move deletes its replica once the group confirms that. It cannot ask if the only member
-     * has moved elsewhere meanwhile. In larger groups, the replica must disappear without help.
+     * The target of a failed move keeps its replica if it can ask only former members (ADR 0060). The operator cannot
+     * tell it from the target of a slow move, so the advised command must be harmless for that one.
      */
-    private static boolean isStranded(Replica replica, RaftNode node) {
-        return replica.group.members().size() == 1
-                && !replica.isMember()
-                && node.health().reason().contains("left from a failed move");
+    private void cleanIfAdvised(RaftNode node, int age) {
+        if (age >= ROUNDS_TO_LEAVE && age % ROUNDS_UNTIL_ACTION == 0 && swarm.world() instanceof HostWorld hosts) {
+            Matcher advice = CLEAN_ADVICE.matcher(node.health().reason());
+            if (advice.find()) {
+                hosts.clean(NodeId.of(advice.group(1)));
+            }
+        }
     }
 
     /** On hosts, their simulated owner does that. */

@@ -2,6 +2,8 @@ package io.raftkit.testkit.simulation.host;
 
 import io.raftkit.RaftHost;
 import io.raftkit.RaftNode;
+import io.raftkit.client.jobs.CleanHost;
+import io.raftkit.client.jobs.Job;
 import io.raftkit.client.jobs.Survey;
 import io.raftkit.deployment.LocalHost;
 import io.raftkit.model.Bytes;
@@ -29,6 +31,8 @@ import java.util.function.Consumer;
 
 /** The simulated hosts as a {@link World}. It is in their package because it needs their internals. */
 public final class HostWorld implements World {
+    private static final int MAX_TIMEOUTS_OF_A_JOB = 20;
+
     private final HostMachines machines;
     private final Deployment deployment;
 
@@ -118,6 +122,15 @@ public final class HostWorld implements World {
         deployment.host(machine).start();
     }
 
+    /** Begins the job of {@code raftkit host clean}, and interrupts it if it takes long. */
+    public void clean(NodeId machine) {
+        deployment.note("the operator cleans " + machine);
+        var ports =
+                new JobPorts(deployment, new SplittableRandom(deployment.time().now()));
+        var job = new Job(ports, new CleanHost(machine)).run(deployment::note);
+        deployment.later(MAX_TIMEOUTS_OF_A_JOB * deployment.timeout(), () -> job.cancel(false));
+    }
+
     /** Starts the hosts that are down and have no replica of a present group. */
     public void startEmptyHosts() {
         deployment.hosts().stream()
@@ -172,14 +185,6 @@ public final class HostWorld implements World {
         @Override
         public boolean isSettled() {
             return machines.operator().unfinished(group).isEmpty();
-        }
-
-        @Override
-        public void clean(NodeId server) {
-            SimulatedHost host = replica(server).host();
-            if (host.isActive() && !machines.operator().isMoving(group)) {
-                host.remove(group.id());
-            }
         }
 
         @Override

@@ -46,6 +46,9 @@ final class JobPorts implements Hosts {
     public CompletableFuture<Void> run(NodeId host, Step step) {
         return ask(deployment.host(host), local -> {
             deployment.note(host + " runs " + step);
+            if (step instanceof Step.Discard discard) { // the deletion of a voter's replica still fails the run
+                deployment.host(host).replicas().invite(discard.group());
+            }
             return local.run(step);
         });
     }
