@@ -14,6 +14,9 @@ public enum Exemption {
     WRONG_MAJORITY(
             "a correct member is outvoted by a majority that was wrong before the first mismatch",
             "operations/OPERATIONS.md#replicas-differ"),
+    UNPROVEN_OUTVOTING(
+            "a member is outvoted by its results alone, because a peer got a snapshot, so it may serve reads",
+            "operations/OPERATIONS.md#what-a-server-does-until-the-repair"),
     UNSEEN_DIFFERENCE(
             "states differ without an alarm, because no compared result has shown it",
             "reference/LIMITATIONS.md#bugs-in-a-state-machine"),

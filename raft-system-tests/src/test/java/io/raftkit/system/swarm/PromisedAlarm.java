@@ -106,7 +106,8 @@ final class PromisedAlarm {
                 "a backup",
                 node().administration().backup());
         // A peer that has fetched a snapshot since is no witness. The results then outvote this node without a proof.
-        if (isExact && !node().health().reason().contains("cannot confirm a state")) {
+        boolean lacksWitness = node().health().reason().contains("cannot confirm a state");
+        if (isExact && !swarm.exempts(Exemption.UNPROVEN_OUTVOTING, lacksWitness)) {
             requireRefusal("Wrong States Are Not Read", "a linearizable read", node().query(Bytes.EMPTY));
         }
     }
