@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 /** Idle groups on three hosts with default settings, in virtual time. */
@@ -253,6 +254,34 @@ class QuietGroupsTest {
         assertThat(cluster.millisUntil(() -> node.health().cause() == NodeHealth.Cause.NONE))
                 .isLessThan(1_500);
         assertThat(node.status().term()).isEqualTo(term);
+    }
+
+    /** The slowest report: the leader is heard again just when the mark is overdue, so only the probes fail. */
+    @Test
+    void aFollowerThatMissesItsWakeUpReportsWithinSeventeenTimeoutsOfTheLastMark() {
+        String follower = followers.get(0);
+        RaftNode node = hosts.node(follower, "g0");
+        cluster.sent.clear();
+        cluster.millisUntil(() -> cluster.sent.stream()
+                .anyMatch(each -> each.group().value().equals("g0") && each.message() instanceof QuietMessage.Mark));
+
+        cluster.isLost = each -> each.group().value().equals("g0")
+                && (each.from().equals(follower) || each.to().equals(follower));
+        long millis = millisOfWritesUntil(() -> !node.gauges().isQuiet());
+        cluster.isLost =
+                each -> each.group().value().equals("g0") && each.from().equals(follower);
+        millis += millisOfWritesUntil(() -> node.health().cause() != NodeHealth.Cause.NONE);
+
+        assertThat(node.health().cause()).isEqualTo(NodeHealth.Cause.NO_QUORUM);
+        assertThat(millis).isBetween(15_000L, 17_000L);
+    }
+
+    /** The writes keep the leader awake. A follower that gets no heartbeats would report that sooner. */
+    private long millisOfWritesUntil(BooleanSupplier condition) {
+        return cluster.millisUntil(() -> {
+            var unused = hosts.node(leader, "g0").propose(Bytes.utf8("a"));
+            return condition.getAsBoolean();
+        });
     }
 
     @Test
