@@ -359,7 +359,8 @@ final class Operator {
 
     /**
      * The target of a failed move keeps its replica if it can ask only former members (ADR 0060). The operator cannot
-     * tell it from the target of a slow move, so the advised command must be harmless for that one.
+     * tell it from the target of a slow move, so the advised command must be harmless for that one. This also
+     * hides an empty target that fails to delete itself, which {@code PlacementTest} checks instead.
      */
     private void cleanIfAdvised(RaftNode node, int age) {
         if (age >= ROUNDS_TO_LEAVE && age % ROUNDS_UNTIL_ACTION == 0 && swarm.world() instanceof HostWorld hosts) {

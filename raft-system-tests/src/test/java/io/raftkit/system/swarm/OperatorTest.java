@@ -8,6 +8,7 @@ import io.raftkit.testkit.simulation.cluster.ClusterSettings;
 import io.raftkit.testkit.simulation.cluster.SystemUnderTest;
 import io.raftkit.testkit.simulation.fault.HardwareFaults;
 import io.raftkit.testkit.simulation.host.Deployment;
+import io.raftkit.testkit.simulation.host.FailedMove;
 import io.raftkit.testkit.simulation.host.HostPlan;
 import io.raftkit.testkit.simulation.host.HostWorld;
 import io.raftkit.testkit.simulation.host.HostsUnderTest;
@@ -19,10 +20,13 @@ import org.junit.jupiter.api.Test;
 
 class OperatorTest {
     private static final NodeId N1 = NodeId.of("n1");
+    private static final NodeId N5 = NodeId.of("n5");
+
+    private final SplittableRandom random = new SplittableRandom(0);
 
     @Test
     void startsAHostThatHasNoReplicaYet() {
-        HostWorld world = oneHostWithOneGroup();
+        HostWorld world = HostWorld.startManaged(deployment(1), random);
         Swarm swarm = new Swarm(0, Set.of(), new Coverage());
         swarm.begin(world.machines(), 0);
         swarm.operator.makeHealthy();
@@ -35,9 +39,24 @@ class OperatorTest {
         assertThat(world.groups().get(0).servers()).containsExactly(N1);
     }
 
-    private static HostWorld oneHostWithOneGroup() {
+    @Test
+    void adviceRemovesTheTargetOfAFailedMoveThatKnowsOnlyFormerMembers() {
+        HostWorld world = FailedMove.strandTarget(deployment(5), random);
+        Group group = world.groups().get(0);
+        world.run(100 * world.machines().timeout(), () -> false);
+        assertThat(group.node(N5).orElseThrow().health().reason()).contains("run 'raftkit host clean n5'");
+
+        Swarm swarm = new Swarm(0, Set.of(), new Coverage());
+        swarm.begin(world.machines(), 0);
+        swarm.operator.makeHealthy();
+
+        assertThat(group.servers()).containsExactly(NodeId.of("n3"), NodeId.of("n4"));
+    }
+
+    /** Hosts for one group, without faults or clients. */
+    private Deployment deployment(int hosts) {
         var plan = new HostPlan(
-                ClusterSettings.healthy(1),
+                ClusterSettings.healthy(hosts),
                 HostLimits.DEFAULTS,
                 1,
                 1,
@@ -47,7 +66,6 @@ class OperatorTest {
                 Pace.NONE,
                 false);
         var underTest = new HostsUnderTest(SystemUnderTest.standard(), false, null, null);
-        var random = new SplittableRandom(0);
-        return HostWorld.startManaged(new Deployment(0, plan, underTest, "run this test", random.split()), random);
+        return new Deployment(0, plan, underTest, "run this test", random.split());
     }
 }
