@@ -41,7 +41,8 @@ final class Operator {
     /** A replica that is no member gets so many rounds to disappear by itself. */
     private static final int ROUNDS_TO_LEAVE = 24;
 
-    private static final Pattern CLEAN_ADVICE = Pattern.compile("failed move, run 'raftkit host clean ([^']+)'");
+    private static final Pattern CLEAN_ADVICE =
+            Pattern.compile("(?:failed move|other hosts), run 'raftkit host clean ([^']+)'");
 
     /** Longer than the 30 s for which a node remembers another cluster, on a slow clock. */
     private static final int MAX_TIMEOUTS_UNTIL_HEALTHY = 500;
@@ -248,7 +249,7 @@ final class Operator {
                 call(); // damage or a difference may be found long after its cause
             }
             if (!swarm.hasFaults() || startsMachines) { // also if no feature has called the operator
-                cleanIfAdvised(node, now.getOrDefault(Cause.NOT_A_MEMBER, 0));
+                cleanIfAdvised(node, now.getOrDefault(Cause.NOT_A_MEMBER, now.getOrDefault(Cause.NO_LEADER, 0)));
             }
             now.forEach((problem, age) -> {
                 if (acts
@@ -359,8 +360,8 @@ final class Operator {
 
     /**
      * The target of a failed move keeps its replica if it can ask only former members (ADR 0060). The operator cannot
-     * tell it from the target of a slow move, so the advised command must be harmless for that one. This also
-     * hides an empty target that fails to delete itself, which {@code PlacementTest} checks instead.
+     * tell it from the target of a slow move, or from a member without a quorum, so the command must be harmless for
+     * those. This also hides an empty target that fails to delete itself, which {@code PlacementTest} checks.
      */
     private void cleanIfAdvised(RaftNode node, int age) {
         if (age >= ROUNDS_TO_LEAVE && age % ROUNDS_UNTIL_ACTION == 0 && swarm.world() instanceof HostWorld hosts) {

@@ -3,6 +3,7 @@ package io.raftkit.system.swarm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.model.HostLimits;
+import io.raftkit.model.NodeHealth.Cause;
 import io.raftkit.model.NodeId;
 import io.raftkit.testkit.simulation.cluster.ClusterSettings;
 import io.raftkit.testkit.simulation.cluster.SystemUnderTest;
@@ -41,10 +42,30 @@ class OperatorTest {
 
     @Test
     void adviceRemovesTheTargetOfAFailedMoveThatKnowsOnlyFormerMembers() {
-        HostWorld world = FailedMove.strandTarget(deployment(5), random);
+        HostWorld world = FailedMove.strandTarget(deployment(5), random, false);
         Group group = world.groups().get(0);
         world.run(100 * world.machines().timeout(), () -> false);
         assertThat(group.node(N5).orElseThrow().health().reason()).contains("run 'raftkit host clean n5'");
+
+        Swarm swarm = new Swarm(0, Set.of(), new Coverage());
+        swarm.begin(world.machines(), 0);
+        swarm.operator.makeHealthy();
+
+        assertThat(group.servers()).containsExactly(NodeId.of("n3"), NodeId.of("n4"));
+    }
+
+    @Test
+    void adviceRemovesALearnerThatKnowsOnlyFormerMembers() {
+        HostWorld world = FailedMove.strandTarget(deployment(5), random, true);
+        Group group = world.groups().get(0);
+        world.run(100 * world.machines().timeout(), () -> false);
+        assertThat(group.node(N5).orElseThrow().health().cause()).isEqualTo(Cause.NO_LEADER);
+
+        world.stop(NodeId.of("n4"));
+        world.clean(NodeId.of("n3"));
+        world.clean(N5);
+        world.run(100 * world.machines().timeout(), () -> false);
+        assertThat(group.servers()).as("replicas without a quorum").contains(NodeId.of("n3"), N5);
 
         Swarm swarm = new Swarm(0, Set.of(), new Coverage());
         swarm.begin(world.machines(), 0);

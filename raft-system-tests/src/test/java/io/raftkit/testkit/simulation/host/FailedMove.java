@@ -19,19 +19,22 @@ public final class FailedMove {
         this.deployment = deployment;
     }
 
-    /** Needs five hosts. The fifth is down while its move fails and the group moves from n1 and n2 to n3 and n4. */
-    public static HostWorld strandTarget(Deployment deployment, SplittableRandom random) {
-        new FailedMove(deployment).run(deployment.hosts());
+    /**
+     * Needs five hosts. The fifth is down while its move fails and the group moves from n1 and n2 to n3 and n4. It
+     * crashes with an empty log, or as a learner.
+     */
+    public static HostWorld strandTarget(Deployment deployment, SplittableRandom random, boolean isLearner) {
+        new FailedMove(deployment).run(deployment.hosts(), isLearner);
         return new HostWorld(new HostMachines(deployment, new Operator(deployment, random)));
     }
 
-    private void run(List<SimulatedHost> hosts) {
+    private void run(List<SimulatedHost> hosts, boolean isLearner) {
         create(hosts.subList(0, 2));
 
         SimulatedHost target = hosts.get(4);
         CompletableFuture<Void> failing = move(hosts.get(0), target);
-        while (!failing.isDone() && !target.raft().nodes().containsKey(GROUP)) {
-            deployment.run(deployment.timeout() / 10_000); // short steps, so that the leader sends it no entry
+        while (!failing.isDone() && !hasReplica(target, isLearner)) {
+            deployment.run(deployment.timeout() / 10_000); // short steps, so that the move gets no further
         }
         deployment.perform(target::crash);
         assertThat(ended(failing)).isCompletedExceptionally();
@@ -39,6 +42,11 @@ public final class FailedMove {
         assertThat(ended(move(hosts.get(0), hosts.get(2)))).isCompleted();
         assertThat(ended(move(hosts.get(1), hosts.get(3)))).isCompleted();
         deployment.perform(target::start);
+    }
+
+    private static boolean hasReplica(SimulatedHost host, boolean isLearner) {
+        var node = host.raft().nodes().get(GROUP);
+        return node != null && (!isLearner || node.status().configuration().concerns(host.id()));
     }
 
     private void create(List<SimulatedHost> members) {
