@@ -454,6 +454,22 @@ class NewcomerTest {
         assertThat(wiped.status().role()).isEqualTo(ServerRole.NEWCOMER);
     }
 
+    /** The answer comes from the last replica of a deleted group of the same name, which is then replaced. */
+    @Test
+    void aReplicaOnAHostBeginsItsGroupAlthoughAPeerHasKnownAnotherIncarnation() {
+        TestCore replica = TestCore.of(3).log().hosted((peer, now) -> 0).start();
+        Configuration deleted = Configuration.bootstrap(
+                List.of(Given.member("n1").with(incarnation("deleted")), memberAs("former"), Given.member("n3")));
+        assertThat(replica.receives(N2, new Message.IntroduceResponse(deleted, 1)))
+                .containsExactly(new Effect.IdentityLost(incarnation("deleted")));
+
+        replica.receives(N2, introduction("n2"));
+        replica.receives(N3, introduction("n3"));
+        replica.receives(N2, proposal("n2"));
+
+        assertThat(replica.receives(N3, proposal("n3"))).contains(firstWrite(3));
+    }
+
     @Test
     void anAnswerThatComesLateChangesNothing() {
         TestCore member = TestCore.of(3).start();

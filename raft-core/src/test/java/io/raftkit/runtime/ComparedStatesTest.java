@@ -3,6 +3,7 @@ package io.raftkit.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkit.RaftNode;
 import io.raftkit.RaftNodeBuilder;
 import io.raftkit.consensus.Message;
 import io.raftkit.error.NotLeaderException;
@@ -202,6 +203,31 @@ class ComparedStatesTest {
                     }
                     return method.invoke(transport, arguments);
                 });
+    }
+
+    @Test
+    void aSpareWhoseDifferenceIsUndecidedReplacesADeadVoter() {
+        captures = Captures.EMPTY;
+        UnaryOperator<RaftNodeBuilder> spares = node -> node.keepVoters(3).replaceAfter(Duration.ofSeconds(10));
+        startAll((id, node) -> spares.apply(node));
+        Sum reworded = new Sum("n4");
+        reworded.word = "balanse ";
+        RaftNode spare = cluster.start(
+                "n4",
+                node -> spares.apply(node)
+                        .join(VirtualCluster.endpoint("n4"), VirtualCluster.endpoint("n1"))
+                        .stateMachine(reworded));
+        cluster.await(() -> spare.health().isReady());
+        run(10, 1);
+        assertThat(spare.isSpare()).isTrue();
+        assertThat(spare.risks()).anyMatch(risk -> risk.kind() == Risk.Kind.REPLICAS_DIFFER);
+
+        cluster.stop("n3");
+        cluster.pass(Duration.ofSeconds(15));
+
+        assertThat(cluster.leader().status().configuration().voters())
+                .map(NodeId::value)
+                .containsExactlyInAnyOrder("n1", "n2", "n4");
     }
 
     @Test

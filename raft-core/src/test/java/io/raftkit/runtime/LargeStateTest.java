@@ -260,6 +260,22 @@ class LargeStateTest {
         assertThat(risks(cluster.leader())).isEmpty();
     }
 
+    /** A log store may write each entry as a batch of its own, which takes far more space than a short command. */
+    @Test
+    void theFramesOfShortEntriesCountAsFree() {
+        usableBytes = OptionalLong.of(SIZE);
+        begin(slowLink().trailingBytes(SIZE / 10), SIZE);
+        pass(7);
+        spareBytes = SIZE / 2;
+        propose(1, 20);
+        pass(2);
+        assertThat(risks(cluster.leader())).isEmpty();
+        spareBytes = SIZE / 10; // another program writes
+        propose(1, 1);
+        pass(2);
+        assertThat(risks(cluster.leader())).hasSize(1);
+    }
+
     @Test
     void theLogThatCanBeDeletedCountsAsFree() {
         usableBytes = OptionalLong.of(SIZE);

@@ -468,6 +468,44 @@ class ChangedLogicTest extends DepositVersions {
     }
 
     @Test
+    void newMemberFetchesAgainIfOldCommandsFollowItsFirstSnapshot() {
+        RaftConfig shortBatches = RaftConfig.builder()
+                .maxCommandBytes(100)
+                .maxBatchBytes(100)
+                .maxInFlightBytes(100)
+                .build();
+        // Without checkpoints, the members take no snapshot at the activation.
+        further = builder ->
+                builder.config(shortBatches).checkpointTimeout(Duration.ZERO).holdVersion(true);
+        startAll(ONCE, 1);
+        roll(ONCE, 2);
+        for (int i = 0; i < 50; i++) {
+            cluster.get(cluster.leader().propose(Bytes.utf8("1")));
+        }
+        cluster.pass(VirtualCluster.HEARTBEAT);
+        ids.forEach(id -> cluster.get(cluster.node(id).snapshot()));
+        long snapshotIndex = cluster.leader().status().snapshotIndex();
+        propose("n1", ONCE, "5");
+        cluster.get(cluster.leader().confirmVersion(2));
+        // The new member receives only half of the log until it has asked for a snapshot, so the stored one suffices.
+        List<Long> requested = new ArrayList<>();
+        isLost = (sender, message) -> {
+            if (message instanceof Message.RequestState request && request.minIndex() > 0) {
+                requested.add(request.minIndex());
+            }
+            return sender.equals("n4")
+                    && requested.isEmpty()
+                    && message instanceof Message.AppendEntriesResponse
+                    && cluster.node("n4").status().commitIndex() > snapshotIndex / 2;
+        };
+
+        join(TWICE, 2);
+
+        assertThat(requested).first().matches(index -> index <= snapshotIndex);
+        assertThat(balance("n4")).isEqualTo(55);
+    }
+
+    @Test
     void newMemberWaitsForTheSnapshotWhileItsLogCatchesUpSlowly() {
         further = builder -> builder.config(RaftConfig.builder()
                 .maxCommandBytes(100)

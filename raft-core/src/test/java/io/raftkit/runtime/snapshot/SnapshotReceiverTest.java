@@ -277,6 +277,18 @@ class SnapshotReceiverTest {
     }
 
     @Test
+    void aLatePieceOfAnAbandonedSnapshotIsNotStoredInTheNextOne() throws IOException {
+        Snapshot abandoned = requestedFromLeader();
+        Snapshot next = snapshot(20);
+        offers(next, 21);
+        receiver.onPiece(LEADER, new Message.SnapshotPiece(new SnapshotChunk(abandoned.id(), 0, Bytes.utf8("other"))));
+        sends(next, 0, 10);
+        loop.pass();
+        assertThat(store.begun).containsExactly("10@1 from byte 0", "20@1 from byte 0");
+        assertThat(store.latest()).contains(next);
+    }
+
+    @Test
     void aDownloadEndsWhenTheLeaderNoLongerHasTheEntriesAfterIt() throws IOException {
         Snapshot first = snapshot(10);
         offers(first, 5);

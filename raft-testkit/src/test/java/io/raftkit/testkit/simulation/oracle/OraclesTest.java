@@ -70,6 +70,17 @@ class OraclesTest {
     }
 
     @Test
+    void replacingALogThatContinuesASnapshotBreaksSnapshotKeepsSuffix() {
+        SnapshotKeepsSuffix oracle = new SnapshotKeepsSuffix();
+        NodeView node = node(N1, 1, 1, 2);
+        oracle.reset(node, new LogId(2, 3));
+        oracle.reset(node, new LogId(2, 4));
+        oracle.reset(node, new LogId(3, 2));
+
+        breaks("Snapshot Keeps Suffix", () -> oracle.reset(node, new LogId(1, 2)));
+    }
+
+    @Test
     void differentEntriesBeforeAnEqualOneBreakLogMatching() {
         LogMatching oracle = new LogMatching(hashes);
         oracle.written(node(N1, 1, 1, 3), 1);
