@@ -1,20 +1,24 @@
 package io.raftkit.testkit.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.raftkit.testkit.simulation.cluster.SimulationFailure;
 import io.raftkit.testkit.simulation.minimiser.Reduction;
 import io.raftkit.testkit.simulation.observation.FaultId;
+import io.raftkit.testkit.simulation.observation.InjectedFault;
 import io.raftkit.testkit.simulation.oracle.OracleSelection;
 import io.raftkit.testkit.simulation.run.SimulationRun;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,32 +27,57 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("soak")
 class MinimiserTest {
     private static final Pattern KEPT = Pattern.compile("-Draftkit\\.only=(\\S+)");
+    private static final String VOTES_TWICE = "One Vote per Term";
+    private static final long EARLY_NANOS = 4_000_000_000L;
+
+    private static long seed;
 
     @TempDir
     private Path directory;
 
-    /** A node that forgets its vote needs only two candidates at the same time to vote twice. */
+    @BeforeAll
+    static void findSeed() {
+        seed = LongStream.range(0, 3_000)
+                .filter(MinimiserTest::votesTwiceEarly)
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("no seed makes a node vote twice"));
+    }
+
+    /** An early failure is quick to minimise. It must have faults to spare, but few enough for the limit of runs. */
+    private static boolean votesTwiceEarly(long candidate) {
+        SimulationRun run = voteless(candidate).prepare();
+        return failsWithin(run, EARLY_NANOS, VOTES_TWICE)
+                && faultsOf(run).size() >= 10
+                && faultsOf(run).size() <= 40;
+    }
+
+    /** A node that forgets its vote needs only a restart between the requests of two candidates to vote twice. */
     @Test
     void unneededFaultsAreLeftOut() {
-        SimulationFailure first = failureOf(voteless(177));
+        SimulationFailure first = failureOf(voteless(seed));
 
-        SimulationFailure reported = failureOf(voteless(177).report(directory, line -> {}));
+        SimulationFailure reported = failureOf(voteless(seed).report(directory, line -> {}));
 
+        List<InjectedFault> all = faultsUntilFailure(voteless(seed));
+        List<InjectedFault> kept = faultsUntilFailure(voteless(seed).only(Reduction.parse(kept(reported))));
+        String summary = kept.size() + " of " + all.size() + " faults";
+        Path page = directory.resolve("seed-" + seed + ".html");
+        assertThat(kept).isNotEmpty().hasSizeLessThan(all.size());
         assertThat(first).hasMessageNotContaining("minimised");
-        assertThat(reported.property()).isEqualTo(first.property()).isEqualTo("One Vote per Term");
+        assertThat(reported.property()).isEqualTo(first.property()).isEqualTo(VOTES_TWICE);
         assertThat(reported)
                 .hasMessageStartingWith(String.valueOf(first.getMessage()))
-                .hasMessageContaining("minimised to 2 of ")
-                .hasMessageContaining("line1      the connection from n1 to n5 is half-open")
-                .hasMessageContaining("timeline of the minimised run: " + directory.resolve("seed-177.html"));
-        assertThat(directory.resolve("seed-177.html"))
-                .content()
-                .contains("One Vote per Term: ", "\"minimised\":\"2 of ", "from n1 to n5 is half-open");
+                .hasMessageContaining("minimised to " + summary)
+                .hasMessageContaining("timeline of the minimised run: " + page);
+        assertThat(page).content().contains(VOTES_TWICE + ": ", "\"minimised\":\"" + summary);
+        for (InjectedFault fault : kept) {
+            assertThat(reported).hasMessageContaining(String.format("%-10s %s", fault.id(), fault.what()));
+            assertThat(page).content().contains(fault.what());
+        }
     }
 
     @Test
     void theMinimisedRunFailsInTheSameWayAndNeedsEachOfItsFaults() {
-        long seed = failing(137); // has 22 faults, but needs few of them and fails early
         SimulationFailure reported = failureOf(voteless(seed).report(directory, line -> {}));
         Reduction kept = Reduction.parse(kept(reported));
 
@@ -61,32 +90,36 @@ class MinimiserTest {
             Set<FaultId> fewer = new HashSet<>(faults);
             fewer.remove(fault);
             SimulationRun run = voteless(seed).only(kept.keeping(fewer)).prepare();
-            assertThat(failsSoon(run, reported)).as("without " + fault).isFalse();
+            assertThat(failsWithin(run, reported.at(), reported.property()))
+                    .as("without " + fault)
+                    .isFalse();
         }
     }
 
-    /** Returns the next seed in which a node votes twice. */
-    private static long failing(long from) {
-        return LongStream.range(from, from + 300)
-                .filter(seed -> failureOf(voteless(seed)) != null)
-                .findFirst()
-                .orElseThrow();
-    }
-
-    private static boolean failsSoon(SimulationRun run, SimulationFailure reported) {
+    private static boolean failsWithin(SimulationRun run, long nanos, String property) {
         try {
-            run.runAtMost(reported.at());
+            run.runAtMost(nanos);
             return false;
         } catch (SimulationFailure failure) {
-            return failure.property().equals(reported.property());
+            return failure.property().equals(property);
         }
+    }
+
+    private static List<InjectedFault> faultsUntilFailure(Simulation simulation) {
+        SimulationRun run = simulation.prepare();
+        assertThatThrownBy(run::run).isInstanceOf(SimulationFailure.class);
+        return faultsOf(run);
+    }
+
+    private static List<InjectedFault> faultsOf(SimulationRun run) {
+        return List.copyOf(run.cluster().schedule().faults());
     }
 
     /** A run that fails by chance cannot be minimised, and the report says so. */
     @Test
     void aFailureThatIsNotReproducibleIsReportedAsSuch() {
         int[] runs = {0};
-        Simulation moody = voteless(207).plan(swarm -> {
+        Simulation moody = voteless(seed).plan(swarm -> {
             runs[0]++;
             return swarm;
         });
@@ -96,8 +129,8 @@ class MinimiserTest {
         assertThat(failure).hasMessageContaining("not reproducible");
     }
 
-    private static Simulation voteless(long seed) {
-        return Simulation.of(seed).sessions(0).logs(VotelessLog::new).oracles(OracleSelection::findsConsequences);
+    private static Simulation voteless(long of) {
+        return Simulation.of(of).sessions(0).logs(VotelessLog::new).oracles(OracleSelection::findsConsequences);
     }
 
     private static SimulationFailure failureOf(Simulation simulation) {
