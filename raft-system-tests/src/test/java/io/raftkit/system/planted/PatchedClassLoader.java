@@ -2,6 +2,7 @@ package io.raftkit.system.planted;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;
 
@@ -24,13 +25,17 @@ final class PatchedClassLoader extends ClassLoader {
         this.changed = Map.copyOf(changed);
     }
 
-    /** Creates an object of this loader's copy of a class, which runs seeds with the classes of this loader. */
-    LongConsumer create(Class<? extends LongConsumer> simulation) {
+    /**
+     * Creates an object of this loader's copy of a class, which runs seeds with the classes of this loader.
+     *
+     * @param features the argument of the constructor; empty for the constructor without parameters
+     */
+    LongConsumer create(Class<? extends LongConsumer> simulation, List<String> features) {
         try {
-            return loadClass(simulation.getName())
-                    .asSubclass(LongConsumer.class)
-                    .getDeclaredConstructor()
-                    .newInstance();
+            Class<? extends LongConsumer> own = loadClass(simulation.getName()).asSubclass(LongConsumer.class);
+            return features.isEmpty()
+                    ? own.getDeclaredConstructor().newInstance()
+                    : own.getDeclaredConstructor(List.class).newInstance(features);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
         }

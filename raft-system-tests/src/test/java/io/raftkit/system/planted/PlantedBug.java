@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * # A sentence that says what is broken.
- * seed 4711                                  a seed that finds the bug, if most seeds do not
+ * features UPGRADES HELD_VERSIONS            optional, and only in the folder features
  * edit io/raftkit/consensus/Server.java
  * - text that occurs exactly once in the file; any white space matches any other
  * + the replacement
@@ -31,10 +30,10 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  * @param name name of the file without its suffix
  * @param what description of the bug
- * @param seed a seed that finds the bug, if it is rare
+ * @param features the only features of each seed, if few seeds draw those that the bug needs; otherwise empty
  * @param edits changes of source files
  */
-record PlantedBug(String name, String what, OptionalLong seed, List<Edit> edits) {
+record PlantedBug(String name, String what, List<String> features, List<Edit> edits) {
     /** Replaces a text in a source file; the file is named relative to the source root. */
     record Edit(String file, String text, String replacement) {}
 
@@ -108,7 +107,7 @@ record PlantedBug(String name, String what, OptionalLong seed, List<Edit> edits)
         private final List<Edit> edits = new ArrayList<>();
         private final List<String> text = new ArrayList<>();
         private final List<String> replacement = new ArrayList<>();
-        private OptionalLong seed = OptionalLong.empty();
+        private List<String> features = List.of();
         private @Nullable String file;
 
         private Parser(String name) {
@@ -118,8 +117,8 @@ record PlantedBug(String name, String what, OptionalLong seed, List<Edit> edits)
         private void line(String line) {
             if (line.startsWith("# ")) {
                 what.add(line.substring(2));
-            } else if (line.startsWith("seed ")) {
-                seed = OptionalLong.of(Long.parseLong(line.substring(5)));
+            } else if (line.startsWith("features ")) {
+                features = List.of(line.substring(9).split(" "));
             } else if (line.startsWith("edit ")) {
                 endEdit();
                 file = line.substring(5);
@@ -150,7 +149,7 @@ record PlantedBug(String name, String what, OptionalLong seed, List<Edit> edits)
                 throw new IllegalArgumentException(name + SUFFIX
                         + " needs a description that is a sentence with a full stop, and at least one edit");
             }
-            return new PlantedBug(name, said, seed, List.copyOf(edits));
+            return new PlantedBug(name, said, features, List.copyOf(edits));
         }
     }
 }

@@ -3,9 +3,14 @@ package io.raftkit.system.planted;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Parsing and planting of bugs, and the search for seeds that find them. */
@@ -13,7 +18,7 @@ class PlantedBugTest {
     private static final String BUG = """
             # Half of it
             # is gone.
-            seed 4711
+            features SPARES TIMERS
             edit A.java
             - one
             + two
@@ -26,12 +31,12 @@ class PlantedBugTest {
             """;
 
     @Test
-    void aBugHasADescriptionASeedAndEdits() {
+    void aBugHasADescriptionFeaturesAndEdits() {
         PlantedBug bug = PlantedBug.parse("half", BUG);
 
         assertThat(bug.name()).isEqualTo("half");
         assertThat(bug.what()).isEqualTo("Half of it is gone.");
-        assertThat(bug.seed()).hasValue(4711);
+        assertThat(bug.features()).containsExactly("SPARES", "TIMERS");
         assertThat(bug.edits())
                 .containsExactly(
                         new PlantedBug.Edit("A.java", "one", "two"),
@@ -57,6 +62,44 @@ class PlantedBugTest {
                 .hasMessageContainingAll("half.bug no longer fits", "A.java contains 0 times", "three");
         assertThatThrownBy(() -> bug.plantIn(file -> "one and one"))
                 .hasMessageContainingAll("A.java contains 2 times", "one");
+    }
+
+    /** The searches run rarely, so this test tells a change of the code that it must update a bug. */
+    @Test
+    void everyEditFitsItsSource() throws IOException {
+        try (Stream<Path> folders = Files.list(PlantedBugs.CORE.getParent())) {
+            assertThat(folders).containsExactlyInAnyOrderElementsOf(PlantedBugs.FOLDERS);
+        }
+        assertThat(PlantedBugs.FOLDERS.stream().map(PlantedBug::in).flatMap(List::stream))
+                .isNotEmpty()
+                .extracting(PlantedBugTest::misfit)
+                .containsOnly("");
+    }
+
+    private static String misfit(PlantedBug bug) {
+        try {
+            var unused = bug.plantIn(Sources::read);
+            return "";
+        } catch (IllegalStateException e) {
+            return String.valueOf(e.getMessage());
+        }
+    }
+
+    @Test
+    void aBugCannotNameASeed() {
+        assertThatThrownBy(() -> PlantedBug.parse("half", BUG + "seed 4711\n"))
+                .hasMessage("half.bug has an invalid line: 'seed 4711'");
+    }
+
+    @Test
+    void aSearchOfOverAMinuteIsReported() {
+        PlantedBug bug = PlantedBug.parse("half", BUG);
+        List<SeedSearch.Finding> found = List.of(new SeedSearch.Finding(7, "Some Property"));
+
+        assertThat(PlantedBugs.report(bug, found, Duration.ofSeconds(60)))
+                .containsSubsequence("half", "seed 7", "60 s")
+                .endsWith("[Some Property]");
+        assertThat(PlantedBugs.report(bug, found, Duration.ofSeconds(61))).contains("over a minute", "half.bug");
     }
 
     @Test

@@ -4,26 +4,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DynamicTest;
 
 /**
  * Plants each bug of a folder into the simulated code, and checks that a simulation finds it within a limited number
- * of seeds. Also checks that the simulation finds nothing without a bug.
+ * of seeds. Also checks that the same seed finds nothing without the bug.
  *
- * <p>{@code -Draftkit.planted=NAME} tests one bug, {@code -Draftkit.planted.seeds=N} sets the number of seeds. If most
- * seeds do not find a bug, its file names one that does, which runs first to save time; {@code
- * -Draftkit.planted.honest} searches from seed 0 instead. {@code -Draftkit.planted.findings=N} continues until N seeds
- * have found the bug, which shows how rare it is.
+ * <p>Every search starts at seed 0. A search that takes over a minute is reported, but does not fail, because its time
+ * depends on the machine.
+ *
+ * <p>{@code -Draftkit.planted=NAME} tests one bug, {@code -Draftkit.planted.seeds=N} sets the number of seeds. {@code
+ * -Draftkit.planted.findings=N} continues until N seeds have found the bug, which shows how rare it is.
  */
 final class PlantedBugs {
     static final Path CORE = Path.of("src/test/resources/planted/core");
@@ -33,16 +36,21 @@ final class PlantedBugs {
     static final Path FEATURES = Path.of("src/test/resources/planted/features");
     static final Path DISKS = Path.of("src/test/resources/planted/disks");
     static final Path LINKS = Path.of("src/test/resources/planted/links");
+    static final List<Path> FOLDERS = List.of(CORE, COORDINATION, HOSTS, JOBS, FEATURES, DISKS, LINKS);
 
-    /** A search for a rare bug could take an hour in every build, until someone pins a new seed. */
-    private static final int SEEDS_AFTER_STALE_PIN = 300;
-
+    private static final Duration LONG_SEARCH = Duration.ofMinutes(1);
     private static final int WANTED = Integer.getInteger("raftkit.planted.findings", 1);
-    private static final boolean HONEST = System.getProperty("raftkit.planted.honest") != null || WANTED > 1;
 
     private final List<PlantedBug> bugs;
     private final int seeds;
     private final Class<? extends LongConsumer> simulation;
+
+    /** The results without a bug. Many bugs are found by the same seeds. */
+    private final Map<Run, Optional<SeedSearch.Finding>> withoutBugs = new ConcurrentHashMap<>();
+
+    private @Nullable PatchedClassLoader unchanged;
+
+    private record Run(List<String> features, long seed) {}
 
     /**
      * Reads the bugs.
@@ -75,73 +83,67 @@ final class PlantedBugs {
     }
 
     private static boolean exists(String name) {
-        return Stream.of(CORE, COORDINATION, HOSTS, JOBS, FEATURES, DISKS, LINKS)
-                .anyMatch(folder -> Files.exists(folder.resolve(name + ".bug")));
+        return FOLDERS.stream().anyMatch(folder -> Files.exists(folder.resolve(name + ".bug")));
     }
 
     private void isFound(PlantedBug bug) throws InterruptedException {
-        LongConsumer patched = patched(bug.plantIn(Sources::read));
-        boolean isPinned = !HONEST && bug.seed().isPresent();
-        Optional<SeedSearch.Finding> known =
-                isPinned ? SeedSearch.run(patched, bug.seed().getAsLong()) : Optional.empty();
-        if (known.isPresent()) {
-            report(bug, "known seed " + known.get().seed(), List.of(known.get()));
-            return;
-        }
-        int limit = isPinned ? Math.min(seeds, SEEDS_AFTER_STALE_PIN) : seeds;
+        LongConsumer patched = load(bug.plantIn(Sources::read)).create(simulation, bug.features());
+        long start = System.nanoTime();
         try (SeedSearch search = new SeedSearch()) {
-            List<SeedSearch.Finding> found = search.search(patched, 0, limit, WANTED);
-            String where =
-                    found.isEmpty() ? "" : "seed " + found.get(found.size() - 1).seed();
-            report(bug, where, found);
+            List<SeedSearch.Finding> found = search.search(patched, 0, seeds, WANTED);
             assertThat(found)
-                    .as("%s, in %d seeds: %s%s", bug.name(), limit, bug.what(), isPinned ? howToPin(bug) : "")
+                    .as("%s, in %d seeds: %s", bug.name(), seeds, bug.what())
                     .isNotEmpty();
-            if (isPinned) {
-                System.out.printf("The seed in %s.bug no longer finds the bug. Replace it by: %s%n", bug.name(), where);
-            }
+            System.out.println(report(bug, found, Duration.ofNanos(System.nanoTime() - start)));
+            found.forEach(finding -> findsNothingWithoutBugs(new Run(bug.features(), finding.seed())));
         }
     }
 
-    private static String howToPin(PlantedBug bug) {
-        return "\nReplace the seed in " + bug.name() + ".bug by the one that this prints:"
-                + " mvn -pl raft-system-tests -am test -Dtest='Planted*#everyPlantedBugIsFound'"
-                + " -Dsurefire.failIfNoSpecifiedTests=false -Draftkit.planted.honest -Draftkit.planted=" + bug.name();
+    private static PatchedClassLoader load(Map<String, String> texts) {
+        return new PatchedClassLoader(Sources.compile(texts));
     }
 
-    private LongConsumer patched(Map<String, String> texts) {
-        return new PatchedClassLoader(Sources.compile(texts)).create(simulation);
-    }
-
-    private static void report(PlantedBug bug, String where, List<SeedSearch.Finding> found) {
+    /** Describes a search that has found the bug. */
+    static String report(PlantedBug bug, List<SeedSearch.Finding> found, Duration time) {
         Map<String, Long> properties = found.stream()
                 .collect(Collectors.groupingBy(SeedSearch.Finding::property, TreeMap::new, Collectors.counting()));
-        System.out.println(String.format(
+        String line = String.format(
                 Locale.ROOT,
-                "planted %-36s %d found by %-16s %s",
+                "planted %-36s %d found by seed %-4d in %3d s %s",
                 bug.name(),
                 found.size(),
-                where,
-                WANTED > 1 ? properties : properties.keySet()));
+                found.get(found.size() - 1).seed(),
+                time.toSeconds(),
+                found.size() > 1 ? properties : properties.keySet());
+        return time.dividedBy(found.size()).compareTo(LONG_SEARCH) > 0
+                ? line + "\n  The search took over a minute. Make " + bug.name()
+                        + ".bug easier to find, or replace it by a test that sets up its case."
+                : line;
     }
 
-    /**
-     * Checks that the seeds that find bugs, and the first ones, find nothing without them. To exclude effects of
-     * patching, all files that any bug changes are compiled and loaded in the same way, but unchanged.
-     */
+    /** Checks that the first seeds find nothing without the bugs. */
     void nothingIsFoundWithoutThem(long firstSeeds) {
-        Map<String, String> texts = new TreeMap<>();
-        bugs.stream()
-                .flatMap(bug -> bug.edits().stream())
-                .map(PlantedBug.Edit::file)
-                .forEach(file -> texts.computeIfAbsent(file, Sources::read));
-        assertThat(texts).isNotEmpty();
-        LongConsumer unchanged = patched(texts);
+        LongStream.range(0, firstSeeds).parallel().forEach(seed -> findsNothingWithoutBugs(new Run(List.of(), seed)));
+    }
 
-        LongStream known = bugs.stream().map(PlantedBug::seed).flatMapToLong(OptionalLong::stream);
-        LongStream.concat(LongStream.range(0, firstSeeds), known)
-                .distinct()
-                .parallel()
-                .forEach(seed -> assertThat(SeedSearch.run(unchanged, seed)).isEmpty());
+    private void findsNothingWithoutBugs(Run run) {
+        if (!withoutBugs.containsKey(run)) { // computeIfAbsent would block other seeds meanwhile
+            withoutBugs.put(run, SeedSearch.run(unchanged().create(simulation, run.features), run.seed));
+        }
+        assertThat(withoutBugs.get(run)).as("%s without a bug", run).isEmpty();
+    }
+
+    /** To exclude effects of patching, all files that any bug changes are compiled and loaded, but unchanged. */
+    private synchronized PatchedClassLoader unchanged() {
+        if (unchanged == null) {
+            Map<String, String> texts = new TreeMap<>();
+            bugs.stream()
+                    .flatMap(bug -> bug.edits().stream())
+                    .map(PlantedBug.Edit::file)
+                    .forEach(file -> texts.computeIfAbsent(file, Sources::read));
+            assertThat(texts).isNotEmpty();
+            unchanged = load(texts);
+        }
+        return unchanged;
     }
 }

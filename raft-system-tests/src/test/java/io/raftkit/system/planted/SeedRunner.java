@@ -1,5 +1,6 @@
 package io.raftkit.system.planted;
 
+import io.raftkit.error.StorageException;
 import io.raftkit.testkit.simulation.Simulation;
 import io.raftkit.testkit.simulation.SimulationReport;
 import java.util.List;
@@ -13,7 +14,11 @@ public final class SeedRunner implements LongConsumer {
     @Override
     public void accept(long seed) {
         for (Simulation simulation : List.of(Simulation.of(seed).sessions(0), Simulation.of(seed))) {
-            SimulationReport unused = simulation.run();
+            try {
+                SimulationReport unused = simulation.run();
+            } catch (StorageException refusal) { // the simulation does not report every refused start as a violation
+                throw new AssertionError("property: Nodes Restart", refusal);
+            }
         }
     }
 }

@@ -88,7 +88,11 @@ public final class Swarm implements Extension {
 
     /** The simulation of standalone nodes with the features of a seed. */
     public static Simulation ofNodes(long seed, Coverage coverage) {
-        Set<FeatureKind> kinds = FeatureKind.draw(seed);
+        return ofNodes(seed, FeatureKind.draw(seed), coverage);
+    }
+
+    /** The simulation of standalone nodes with these features. */
+    public static Simulation ofNodes(long seed, Set<FeatureKind> kinds, Coverage coverage) {
         int leastSpares = kinds.contains(FeatureKind.SPARES) ? 2 : 0;
         return Extended.nodes(
                         seed,
