@@ -20,7 +20,9 @@ import io.raftkit.typed.Codec;
 import io.raftkit.typed.Protocol;
 import io.raftkit.typed.TypedStateMachine;
 import java.io.InputStream;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -117,6 +119,22 @@ class TwoStepQueriesTest {
         cluster.close();
         busy.releaseQueryLoops();
         assertThat(open).isZero();
+    }
+
+    @Test
+    void aFutureKeepsOnlyItsOwnResult() {
+        RaftNode node = busy.startAlone(TEXT.stateMachine(new Reporting()));
+        List<WeakReference<Bytes>> results = new ArrayList<>();
+        for (Bytes query : List.of(Bytes.EMPTY, REPORT)) {
+            var unused = node.query(query).thenAccept(result -> results.add(new WeakReference<>(result)));
+        }
+        CompletableFuture<Bytes> ofSameBatch = node.query(REPORT);
+        cluster.await(() -> results.size() == 2 && ofSameBatch.isDone());
+
+        System.gc();
+
+        assertThat(results).allMatch(result -> result.refersTo(null));
+        assertThat(TEXT.result(ofSameBatch.join())).isEqualTo("old report");
     }
 
     @Test

@@ -26,7 +26,8 @@ final class QueryPool {
     private static final int MAX_RUNNING = 4;
     private static final int MAX_WAITING = 16_384;
 
-    private record Job(Read read, ReadBatch batch, QueryCapture<Bytes> capture, long index, long capturedAt) {}
+    private record Job(
+            Read read, ReadBatch batch, int position, QueryCapture<Bytes> capture, long index, long capturedAt) {}
 
     private final NodeSettings settings;
     private final NodeLoops loops;
@@ -58,11 +59,12 @@ final class QueryPool {
     }
 
     /**
-     * Completes {@code read} from a capture of the state at {@code index}, or refuses the read if the pool is
-     * overloaded. Closes the capture either way.
+     * Completes the read at {@code position} from a capture of the state at {@code index}, or refuses the read if the
+     * pool is overloaded. Closes the capture either way.
      */
-    void add(Read read, ReadBatch batch, QueryCapture<Bytes> capture, long index) {
-        Job job = new Job(read, batch, capture, index, apply.nanoTime());
+    void add(ReadBatch batch, int position, QueryCapture<Bytes> capture, long index) {
+        Read read = batch.reads.get(position);
+        Job job = new Job(read, batch, position, capture, index, apply.nanoTime());
         read.markBegun(false);
         if (!batch.retain()) {
             close(job); // the batch of this read has timed out
@@ -114,7 +116,8 @@ final class QueryPool {
             } finally {
                 close(job);
             }
-            job.read().complete(job.index(), Objects.requireNonNull(answer, "QueryCapture.answer returned null"));
+            Objects.requireNonNull(answer, "QueryCapture.answer returned null");
+            job.batch().answer(job.position(), job.index(), answer);
         } catch (Throwable e) {
             job.read().completeExceptionally(e);
         }

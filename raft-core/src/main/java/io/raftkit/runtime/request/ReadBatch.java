@@ -2,6 +2,7 @@ package io.raftkit.runtime.request;
 
 import io.raftkit.error.RaftException;
 import io.raftkit.error.ReadTimeoutException;
+import io.raftkit.model.Bytes;
 import io.raftkit.model.ClockReading;
 import io.raftkit.model.RequestId;
 import java.time.Duration;
@@ -11,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Reads that wait for the same log index to be applied. The batch stays pending until all are answered, so that they
- * time out if a query or a callback blocks. Guarded by {@link #pending} until it is being answered; then its reads no
- * longer change.
+ * time out if a query or a callback blocks. Guarded by {@link #pending} until it is being answered; then its reads keep
+ * their positions.
  */
 final class ReadBatch implements PendingRequests.Request {
     /** How the index is found that the state must have applied. */
@@ -25,6 +26,13 @@ final class ReadBatch implements PendingRequests.Request {
         NONE,
         /** The client names the index. */
         CLIENT
+    }
+
+    /** Takes the position of an answered read. */
+    private static final Read ANSWERED = new Read(null, () -> false);
+
+    static {
+        ANSWERED.complete(0, Bytes.EMPTY);
     }
 
     final RequestId id;
@@ -113,6 +121,16 @@ final class ReadBatch implements PendingRequests.Request {
                 pending.remove(id);
             }
         }
+    }
+
+    /**
+     * Completes a read, and drops the reference to it: the batch would keep all results until the last one, and for as
+     * long as any caller holds its future. Needs no lock, because other threads skip a completed read like
+     * {@link #ANSWERED}.
+     */
+    void answer(int position, long appliedIndex, Bytes result) {
+        reads.get(position).complete(appliedIndex, result);
+        reads.set(position, ANSWERED);
     }
 
     boolean isPending() {

@@ -158,7 +158,7 @@ public final class ReadQueue implements RiskSource {
             } else if (!read.isDone()) {
                 readsInTurn++;
                 noteProgress();
-                answer(read, batch, begun + nanosInTurn);
+                answer(batch, position - 1, begun + nanosInTurn);
             }
             if (--untimed == 0 || isClockDue || position == batch.reads.size()) {
                 long before = nanosInTurn;
@@ -199,7 +199,8 @@ public final class ReadQueue implements RiskSource {
         begunReads.lazySet(begunReads.get() + 1);
     }
 
-    private void answer(Read read, ReadBatch batch, long now) {
+    private void answer(ReadBatch batch, int at, long now) {
+        Read read = batch.reads.get(at);
         Bytes query = read.query;
         if (query == null) {
             read.complete(lastApplied, Bytes.EMPTY);
@@ -213,9 +214,9 @@ public final class ReadQueue implements RiskSource {
             Bytes result = capture == null ? machine.query(query) : null;
             queryBegunAt.lazySet(NO_QUERY); // a callback that blocks is no slow query
             if (capture == null) {
-                read.complete(lastApplied, Objects.requireNonNull(result, "StateMachine.query returned null"));
+                batch.answer(at, lastApplied, Objects.requireNonNull(result, "StateMachine.query returned null"));
             } else {
-                pool.add(read, batch, capture, lastApplied);
+                pool.add(batch, at, capture, lastApplied);
             }
         } catch (Throwable e) {
             queryBegunAt.lazySet(NO_QUERY);
