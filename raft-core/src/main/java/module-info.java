@@ -63,6 +63,8 @@ module io.raftkit.core {
     exports io.raftkit.store to
             io.raftkit.storage.mapdb;
     exports io.raftkit.libraries to
+            io.raftkit.client,
+            io.raftkit.server,
             io.raftkit.snapshot,
             io.raftkit.storage.mapdb,
             io.raftkit.transport.netty;

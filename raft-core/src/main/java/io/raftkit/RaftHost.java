@@ -237,6 +237,7 @@ public final class RaftHost implements AutoCloseable {
         return HostRisks.summary(
                 riskSources.stream()
                         .flatMap(each -> RiskSource.of(each).stream())
+                        .distinct()
                         .toList(),
                 ofGroups);
     }

@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.raftkit.libraries.Pieces;
 import io.raftkit.spi.CheckpointStore;
 import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.PrivateFiles;
@@ -47,7 +48,7 @@ public record CheckpointFile(Path directory, String name) implements CheckpointS
         DurableFiles.createDirectories(directory);
         try {
             try (FileChannel channel = PrivateFiles.open(temporary(), CREATE, TRUNCATE_EXISTING, WRITE)) {
-                content.writeTo(Channels.newOutputStream(channel));
+                content.writeTo(Pieces.of(Channels.newOutputStream(channel)));
                 channel.force(true);
             }
             DurableFiles.rename(temporary(), path());
@@ -58,7 +59,7 @@ public record CheckpointFile(Path directory, String name) implements CheckpointS
 
     @Override
     public Optional<InputStream> openCheckpoint() throws IOException {
-        return Files.notExists(path()) ? Optional.empty() : Optional.of(Files.newInputStream(path()));
+        return Files.notExists(path()) ? Optional.empty() : Optional.of(Pieces.of(Files.newInputStream(path())));
     }
 
     @Override

@@ -1,4 +1,4 @@
-/** Internal: the libraries that RaftKit needs, and the explanation of an error when one of them does not fit. */
+/** Internal: the libraries and the direct memory that RaftKit needs, and the errors if these do not fit. */
 @NullMarked
 package io.raftkit.libraries;
 

@@ -1,5 +1,6 @@
 package io.raftkit.snapshot;
 
+import io.raftkit.libraries.Pieces;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -74,7 +75,7 @@ final class BackgroundSyncWriter {
         writtenBytes += source.remaining();
         try {
             while (source.hasRemaining()) {
-                channel.write(source);
+                Pieces.write(channel, source);
             }
         } catch (IOException e) {
             throw giveUp(e);

@@ -3,6 +3,7 @@ package io.raftkit.snapshot;
 import static io.raftkit.snapshot.SnapshotFormat.CHUNK_BYTES;
 import static io.raftkit.snapshot.SnapshotFormat.CHUNK_HEADER_BYTES;
 
+import io.raftkit.libraries.DirectMemory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -18,7 +19,7 @@ final class ChunkInput extends InputStream {
     private final FileChannel channel;
     private final Path file;
     private final SnapshotFormat.Contents contents;
-    private final ByteBuffer chunk = ByteBuffer.allocateDirect(CHUNK_HEADER_BYTES + CHUNK_BYTES);
+    private final ByteBuffer chunk = DirectMemory.bufferForFiles(CHUNK_HEADER_BYTES + CHUNK_BYTES);
     private final boolean isWhole;
     private ByteBuffer state = ByteBuffer.allocate(0);
     private int nextChunk;

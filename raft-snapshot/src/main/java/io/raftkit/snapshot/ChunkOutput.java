@@ -3,6 +3,7 @@ package io.raftkit.snapshot;
 import static io.raftkit.snapshot.SnapshotFormat.CHUNK_BYTES;
 import static io.raftkit.snapshot.SnapshotFormat.CHUNK_HEADER_BYTES;
 
+import io.raftkit.libraries.DirectMemory;
 import io.raftkit.model.SnapshotMetadata;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -24,7 +25,7 @@ final class ChunkOutput extends OutputStream {
     private final int headerCrc;
     private final ChunkIndex chunks;
     private final byte[] pending = new byte[CHUNK_BYTES];
-    private final ByteBuffer stage = ByteBuffer.allocateDirect(CHUNK_HEADER_BYTES + CHUNK_BYTES);
+    private final ByteBuffer stage = DirectMemory.bufferForFiles(CHUNK_HEADER_BYTES + CHUNK_BYTES);
     private ByteBuffer lastChunk = ByteBuffer.allocate(0);
     private int pendingBytes;
     private long written;

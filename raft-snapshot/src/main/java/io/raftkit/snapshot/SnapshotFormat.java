@@ -1,5 +1,6 @@
 package io.raftkit.snapshot;
 
+import io.raftkit.libraries.Pieces;
 import io.raftkit.model.Snapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -121,7 +122,7 @@ final class SnapshotFormat {
     static void readFully(FileChannel channel, ByteBuffer target, long position, Path file) throws IOException {
         check(position >= 0, file, "it is too short");
         while (target.hasRemaining()) {
-            int count = channel.read(target, position + target.position());
+            int count = Pieces.read(channel, target, position + target.position());
             check(count > 0, file, "it ends too early");
         }
         target.flip();

@@ -3,6 +3,7 @@ package io.raftkit.snapshot;
 import static io.raftkit.snapshot.SnapshotFormat.CHUNK_BYTES;
 import static java.nio.file.StandardOpenOption.READ;
 
+import io.raftkit.libraries.Pieces;
 import io.raftkit.spi.FileLinks;
 import java.io.IOException;
 import java.io.InputStream;
@@ -117,7 +118,7 @@ final class StateInput extends InputStream implements FileLinks.Input, LinkedFil
     private int readPart(byte[] target, int from, int length) throws IOException {
         LinkedFiles.Part part = parts.get(nextPart);
         int count = (int) Math.min(length, part.end() - position);
-        count = openPart().read(ByteBuffer.wrap(target, from, count), position - part.offset());
+        count = Pieces.read(openPart(), ByteBuffer.wrap(target, from, count), position - part.offset());
         if (count <= 0) {
             throw new DamagedSnapshotException(file, partFile() + " ends too early");
         }

@@ -1,6 +1,7 @@
 package io.raftkit.storage.mapdb;
 
 import io.raftkit.error.StorageException;
+import io.raftkit.libraries.Pieces;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Levels;
@@ -97,15 +98,18 @@ final class StateFormat {
     private static Records unpack(PackedRecords records, PageStore pages) {
         Path copy = pages.temporaryFile();
         try {
-            try (OutputStream target = Channels.newOutputStream(PrivateFiles.open(
-                    copy, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE))) {
+            try (OutputStream target = Pieces.of(Channels.newOutputStream(PrivateFiles.open(
+                    copy,
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.TRUNCATE_EXISTING,
+                    StandardOpenOption.WRITE)))) {
                 DataOutputStream out = new DataOutputStream(new BufferedOutputStream(target, BUFFER_BYTES));
                 records.writeTo(out);
                 out.flush();
             }
             pages.clear();
             Records unpacked;
-            try (InputStream source = new BufferedInputStream(Files.newInputStream(copy), BUFFER_BYTES)) {
+            try (InputStream source = new BufferedInputStream(Pieces.of(Files.newInputStream(copy)), BUFFER_BYTES)) {
                 unpacked = DirectRecords.read(new DataInputStream(source), pages);
             }
             Files.delete(copy);

@@ -65,25 +65,26 @@ public final class Boundaries {
      * whether there is a leader.
      */
     static final Map<String, Set<String>> SHARED = Map.ofEntries(
-            Map.entry("raft-transport-netty", Set.of("libraries.Library", "phrases.Phrase")),
+            Map.entry("raft-transport-netty", Set.of("libraries.DirectMemory", "libraries.Library", "phrases.Phrase")),
             Map.entry("raft-coordination", Set.of("phrases.Phrase", "session.LeaderAwareLink")),
             Map.entry(
                     "raft-storage-mapdb",
                     Set.of(
                             "damage.*",
-                            "libraries.Library",
+                            "libraries.*",
                             "phrases.Phrase",
                             "store.IdleMark",
                             "store.SharedDisk",
                             "store.SharedStore")),
             Map.entry("raft-storage-rocksdb", Set.of("damage.*")),
-            Map.entry("raft-snapshot", Set.of("backup.*", "damage.*", "libraries.Library", "typed.state.MapKind")),
+            Map.entry("raft-snapshot", Set.of("backup.*", "damage.*", "libraries.*", "typed.state.MapKind")),
             Map.entry(
                     "raft-client",
                     Set.of(
                             "backup.*",
                             "deployment.*",
                             "phrases.Phrase",
+                            "libraries.DirectMemory",
                             "machines.Events",
                             "runtime.request.IndexedAnswer",
                             "session.ExplainedLink",
@@ -100,6 +101,7 @@ public final class Boundaries {
                             "deployment.*",
                             "phrases.Phrase",
                             "runtime.startup.*",
+                            "libraries.DirectMemory",
                             "runtime.request.CancellationScope",
                             "runtime.session.ImportedState",
                             "client.access.*",

@@ -19,8 +19,8 @@ record Layer(String packages, List<Layer> mayUse) {
     /** Every layer may use it. */
     static final Layer PHRASES = layer("phrases..");
 
-    static final Layer LIBRARIES = layer("libraries..");
     static final Layer MODEL = layer("model..");
+    static final Layer LIBRARIES = layer("libraries..", MODEL);
     static final Layer ERROR = layer("error..", MODEL);
     static final Layer DEPLOYMENT = layer("deployment..", MODEL, ERROR);
     static final Layer CONSENSUS = layer("consensus..", MODEL, ERROR);
@@ -29,7 +29,7 @@ record Layer(String packages, List<Layer> mayUse) {
     static final Layer BACKUP = layer("backup..", MODEL, ERROR, SPI);
     static final Layer SHAPES = layer("shapes..", MODEL, ERROR, SPI);
     static final Layer MACHINES = layer("machines..", MODEL, ERROR, SPI, SHAPES);
-    static final Layer DAMAGE = layer("damage..", MODEL, ERROR, SPI, MACHINES);
+    static final Layer DAMAGE = layer("damage..", MODEL, ERROR, SPI, MACHINES, LIBRARIES);
     static final Layer SESSION = layer("session..", MODEL, ERROR, SPI, MACHINES);
     static final Layer RUNTIME =
             layer("runtime..", DEPLOYMENT, MODEL, ERROR, CONSENSUS, SPI, DAMAGE, MACHINES, SHAPES, SESSION, LIBRARIES);
@@ -41,8 +41,20 @@ record Layer(String packages, List<Layer> mayUse) {
             "", DEPLOYMENT, MODEL, ERROR, CONSENSUS, SPI, MACHINES, SESSION, RUNTIME, HOST, RECOVERY, MEMORY, CODEC);
     static final Layer TYPED = layer("typed..", MODEL, ERROR, SPI, SHAPES, SESSION, API, LIBRARIES);
     static final Layer NETTY = layer("transport.netty..", MODEL, ERROR, CONSENSUS, SPI, CODEC, LIBRARIES);
-    static final Layer CLIENT =
-            layer("client..", BACKUP, DEPLOYMENT, MODEL, ERROR, SPI, MACHINES, SESSION, RUNTIME, API, CODEC, NETTY);
+    static final Layer CLIENT = layer(
+            "client..",
+            BACKUP,
+            DEPLOYMENT,
+            MODEL,
+            ERROR,
+            SPI,
+            MACHINES,
+            SESSION,
+            RUNTIME,
+            API,
+            CODEC,
+            NETTY,
+            LIBRARIES);
     static final Layer MAPDB = layer("storage.mapdb..", MODEL, ERROR, CONSENSUS, SPI, DAMAGE, STORE, TYPED, LIBRARIES);
     static final Layer ROCKSDB = layer("storage.rocksdb..", MODEL, ERROR, SPI, DAMAGE, TYPED);
     static final Layer SNAPSHOT = layer("snapshot..", BACKUP, MODEL, ERROR, CONSENSUS, SPI, DAMAGE, LIBRARIES, TYPED);
@@ -62,7 +74,8 @@ record Layer(String packages, List<Layer> mayUse) {
             CLIENT,
             MAPDB,
             SNAPSHOT,
-            METRICS);
+            METRICS,
+            LIBRARIES);
     static final Layer COORDINATION =
             layer("coordination", SERVER, MODEL, ERROR, SPI, SESSION, API, TYPED, NETTY, MAPDB, SNAPSHOT);
     static final Layer STARTER =

@@ -15,6 +15,7 @@ import io.raftkit.codec.HandshakeCodec;
 import io.raftkit.codec.HelloResponse;
 import io.raftkit.codec.MalformedMessageException;
 import io.raftkit.error.TransportException;
+import io.raftkit.libraries.DirectMemory;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
@@ -326,6 +327,6 @@ final class RunningTransport implements RiskSource {
 
     @Override
     public List<Risk> risks() {
-        return context.log().risks();
+        return DirectMemory.withRisk(context.log().risks());
     }
 }

@@ -1,5 +1,6 @@
 package io.raftkit.storage.mapdb.files;
 
+import io.raftkit.libraries.DirectMemory;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -31,11 +32,19 @@ import org.jspecify.annotations.Nullable;
  * sectors of the block were written. Not thread-safe.
  */
 public final class DirectWriter implements Closeable {
+    /** The size of the largest direct buffer that a log cannot do without. */
+    public static final int LARGEST_STAGE = DirectMemory.isLow() ? 1 << 18 : 1 << 20;
+
     private static final @Nullable OpenOption DIRECT = directOption();
-    private static final int SMALLEST_STAGE = 1 << 16;
-    private static final int LARGEST_STAGE = 1 << 20;
+    private static final int SMALLEST_STAGE = DirectMemory.isLow() ? LARGEST_STAGE : 1 << 16;
     private static final int LARGEST_BLOCK = 1 << 14;
     private static final long NOTHING = -1;
+
+    /**
+     * The staging buffer belongs to the thread, so that a log needs no more direct memory for a further segment. It
+     * holds no data between two writes.
+     */
+    private static final ThreadLocal<@Nullable ByteBuffer> STAGE = new ThreadLocal<>();
 
     /** Reads the file. */
     @FunctionalInterface
@@ -58,15 +67,12 @@ public final class DirectWriter implements Closeable {
      */
     private long zeroFrom = Long.MAX_VALUE;
 
-    private ByteBuffer stage;
-
     private DirectWriter(FileChannel channel, int blockBytes, long size, Source source) {
         this.finalBlockAt = size - blockBytes;
         this.channel = channel;
         this.blockBytes = blockBytes;
         this.source = source;
         this.lastBlock = ByteBuffer.allocate(blockBytes);
-        this.stage = allocate(SMALLEST_STAGE);
     }
 
     /**
@@ -156,27 +162,27 @@ public final class DirectWriter implements Closeable {
     private int writePiece(long offset, ByteBuffer bytes) throws IOException {
         int lead = (int) (offset & (blockBytes - 1));
         long begin = offset - lead;
-        reserve(lead + bytes.remaining());
+        ByteBuffer stage = stage(lead + bytes.remaining());
         int count = Math.min(bytes.remaining(), stage.capacity() - lead);
         int end = lead + count;
         int padded = (end + blockBytes - 1) & -blockBytes;
         stage.clear();
         if (lead > 0) {
-            load(begin, 0);
+            load(begin, stage, 0);
         }
         if (padded > end && (lead == 0 || padded > blockBytes)) {
-            load(begin + padded - blockBytes, padded - blockBytes);
+            load(begin + padded - blockBytes, stage, padded - blockBytes);
         }
         stage.put(lead, bytes, bytes.position(), count);
         bytes.position(bytes.position() + count);
         writeFully(begin, stage.position(0).limit(padded));
         wrote(begin, end);
-        remember(begin, padded);
+        remember(begin, stage, padded);
         return count;
     }
 
     /** Copies the block at {@code offset} of the file to the staging buffer. */
-    private void load(long offset, int at) {
+    private void load(long offset, ByteBuffer stage, int at) {
         if (offset == lastBlockAt) {
             stage.put(at, lastBlock, 0, blockBytes);
             return;
@@ -193,7 +199,7 @@ public final class DirectWriter implements Closeable {
         }
     }
 
-    private void remember(long begin, int padded) {
+    private void remember(long begin, ByteBuffer stage, int padded) {
         long at = begin + padded - blockBytes;
         if (at == finalBlockAt) {
             finalBlock = ByteBuffer.allocate(blockBytes).put(0, stage, padded - blockBytes, blockBytes);
@@ -210,11 +216,23 @@ public final class DirectWriter implements Closeable {
         }
     }
 
-    private void reserve(int bytes) {
+    /** This thread's staging buffer, enlarged for {@code bytes} as far as possible. */
+    private static ByteBuffer stage(int bytes) {
+        ByteBuffer stage = STAGE.get();
+        if (stage == null) {
+            stage = allocate(SMALLEST_STAGE);
+            STAGE.set(stage);
+        }
         int wanted = Math.min(LARGEST_STAGE, Integer.highestOneBit(Math.max(1, bytes - 1)) << 1);
         if (wanted > stage.capacity()) {
-            stage = allocate(wanted);
+            try {
+                stage = allocate(wanted);
+                STAGE.set(stage);
+            } catch (OutOfMemoryError exhausted) {
+                // The write takes more pieces.
+            }
         }
+        return stage;
     }
 
     /** A buffer that is aligned for direct I/O; {@code bytes} is a power of two, and at least a block. */

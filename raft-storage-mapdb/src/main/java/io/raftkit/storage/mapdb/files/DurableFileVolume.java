@@ -1,5 +1,6 @@
 package io.raftkit.storage.mapdb.files;
 
+import io.raftkit.libraries.Pieces;
 import io.raftkit.spi.PrivateFiles;
 import java.io.EOFException;
 import java.io.File;
@@ -98,14 +99,14 @@ public final class DurableFileVolume extends Volume {
     private static void writeFully(FileChannel channel, long offset, ByteBuffer source) throws IOException {
         long at = offset;
         while (source.hasRemaining()) {
-            at += channel.write(source, at);
+            at += Pieces.write(channel, source, at);
         }
     }
 
     private static void readFully(FileChannel channel, long offset, ByteBuffer target) throws IOException {
         long at = offset;
         while (target.hasRemaining()) {
-            int count = channel.read(target, at);
+            int count = Pieces.read(channel, target, at);
             if (count < 0) {
                 throw new EOFException("the file ends at byte " + at);
             }

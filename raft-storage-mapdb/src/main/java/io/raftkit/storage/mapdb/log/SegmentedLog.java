@@ -1,5 +1,6 @@
 package io.raftkit.storage.mapdb.log;
 
+import io.raftkit.libraries.DirectMemory;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.HardState;
@@ -326,7 +327,7 @@ public final class SegmentedLog implements BlockingLog, IdleMark, RiskSource, Ve
 
     @Override
     public List<Risk> risks() {
-        return deletions.risks();
+        return DirectMemory.withRisk(deletions.risks());
     }
 
     @Override

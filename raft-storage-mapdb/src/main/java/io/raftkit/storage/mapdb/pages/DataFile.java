@@ -1,6 +1,7 @@
 package io.raftkit.storage.mapdb.pages;
 
 import io.raftkit.error.DamagedStateException;
+import io.raftkit.libraries.Pieces;
 import io.raftkit.spi.PrivateFiles;
 import java.io.Closeable;
 import java.io.EOFException;
@@ -63,7 +64,7 @@ final class DataFile implements Closeable {
     private void readFully(FileChannel channel, long from, ByteBuffer target) throws IOException {
         long at = from;
         while (target.hasRemaining()) {
-            int count = channel.read(target, at);
+            int count = Pieces.read(channel, target, at);
             if (count < 0) {
                 throw new EOFException(path + " ends at byte " + at);
             }
@@ -81,7 +82,7 @@ final class DataFile implements Closeable {
         try {
             long at = to;
             while (source.hasRemaining()) {
-                at += writer.write(source, at);
+                at += Pieces.write(writer, source, at);
             }
         } finally {
             restore(isInterrupted);

@@ -1,5 +1,6 @@
 package io.raftkit.storage.mapdb.segment;
 
+import io.raftkit.storage.mapdb.files.DirectWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -15,7 +16,7 @@ import java.util.concurrent.Semaphore;
  */
 public final class ReadAhead implements AutoCloseable {
     private static final int FILES_AHEAD = 2;
-    private static final int PIECE_BYTES = 1 << 20;
+    private static final int PIECE_BYTES = DirectWriter.LARGEST_STAGE;
     /** Below this log size, recovery would finish before the read-ahead thread has started. */
     private static final long MIN_BYTES = 16 << 20;
 

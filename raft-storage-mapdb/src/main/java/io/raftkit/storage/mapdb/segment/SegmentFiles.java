@@ -33,7 +33,7 @@ public final class SegmentFiles {
     private static final int SMALLEST_SYNCED_SLICE = 1 << 18;
 
     private static final int LARGEST_SLICE = 1 << 22;
-    private static final int ZEROS = 1 << 20;
+    private static final int ZEROS = DirectWriter.LARGEST_STAGE;
     /**
      * Zeros to write for each byte of log. The next segment is prepared while the second half of the active one is
      * written, which needs a factor of two; three leaves a margin.

@@ -1,5 +1,6 @@
 package io.raftkit.storage.mapdb.segment;
 
+import io.raftkit.libraries.DirectMemory;
 import io.raftkit.storage.mapdb.files.DurableFileVolume;
 import java.nio.ByteBuffer;
 import java.util.function.LongSupplier;
@@ -46,7 +47,7 @@ public final class SegmentWriter {
     private int checksum;
     private long markedAt;
     private long markedTail;
-    private ByteBuffer buffer = ByteBuffer.allocateDirect(SMALLEST_BUFFER);
+    private ByteBuffer buffer = DirectMemory.bufferForFiles(SMALLEST_BUFFER);
 
     /** The next batch is written to offset {@code tail}. It follows {@code last}, which must be durable. */
     public SegmentWriter(SegmentFrame frame, Volume volume, long tail, Chain last, LongSupplier nanoTime) {
@@ -151,10 +152,10 @@ public final class SegmentWriter {
 
     private ByteBuffer buffer(int length) {
         if (length > LARGEST_KEPT_BUFFER) {
-            return ByteBuffer.allocateDirect(length);
+            return DirectMemory.bufferForFiles(length);
         }
         if (length > buffer.capacity()) {
-            buffer = ByteBuffer.allocateDirect(Integer.highestOneBit(length - 1) << 1);
+            buffer = DirectMemory.bufferForFiles(Integer.highestOneBit(length - 1) << 1);
         }
         return buffer.clear();
     }

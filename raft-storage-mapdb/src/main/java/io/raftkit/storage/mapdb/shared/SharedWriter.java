@@ -1,5 +1,6 @@
 package io.raftkit.storage.mapdb.shared;
 
+import io.raftkit.libraries.DirectMemory;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Risk;
 import io.raftkit.spi.NoSpaceException;
@@ -196,7 +197,7 @@ final class SharedWriter {
     }
 
     List<Risk> risks() {
-        return deletions.risks();
+        return DirectMemory.withRisk(deletions.risks());
     }
 
     SegmentVerifier verifier() {

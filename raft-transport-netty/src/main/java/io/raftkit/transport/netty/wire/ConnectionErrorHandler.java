@@ -3,6 +3,7 @@ package io.raftkit.transport.netty.wire;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.raftkit.codec.MalformedMessageException;
+import io.raftkit.libraries.DirectMemory;
 import io.raftkit.libraries.Library;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -39,7 +40,7 @@ public final class ConnectionErrorHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void log(@Nullable SocketAddress remote, Throwable cause) {
-        if (Library.isLinkageError(cause)) {
+        if (Library.isLinkageError(cause) || DirectMemory.isExhausted(cause)) {
             log.error("connection with " + remote + " closed", cause);
         } else if (cause instanceof IOException || cause instanceof NotYetConnectedException) {
             // Native sockets throw NotYetConnectedException if a connection is reset before anything was read.

@@ -21,6 +21,7 @@ import io.netty.channel.uring.IoUring;
 import io.netty.channel.uring.IoUringIoHandler;
 import io.netty.channel.uring.IoUringServerSocketChannel;
 import io.netty.channel.uring.IoUringSocketChannel;
+import io.raftkit.libraries.DirectMemory;
 import java.net.NoRouteToHostException;
 import java.net.SocketException;
 import java.net.UnknownHostException;
@@ -118,7 +119,9 @@ public record Sockets(
      */
     public static String reason(Throwable failure) {
         String message = String.valueOf(failure.getMessage());
-        if (failure instanceof NotYetConnectedException) { // reset before anything was read
+        if (DirectMemory.isExhausted(failure)) {
+            return "this JVM has no direct memory left: " + DirectMemory.ADVICE;
+        } else if (failure instanceof NotYetConnectedException) { // reset before anything was read
             return "Connection reset";
         } else if (failure instanceof NoRouteToHostException) {
             return message.replaceFirst("^null", "No route to host");

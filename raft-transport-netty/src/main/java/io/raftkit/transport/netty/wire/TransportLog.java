@@ -1,6 +1,7 @@
 package io.raftkit.transport.netty.wire;
 
 import io.raftkit.error.TransportException;
+import io.raftkit.libraries.DirectMemory;
 import io.raftkit.libraries.Library;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.Risk;
@@ -101,6 +102,9 @@ public final class TransportLog implements RiskSource {
             String explanation = Library.explain(cause).orElse(text + ": " + cause);
             LOG.error("{}{}", prefix, explanation, cause);
             onLinkageError.accept(new TransportException(explanation, cause));
+        } else if (cause != null && DirectMemory.isExhausted(cause)) {
+            LOG.error(
+                    "{}{}: no direct memory is left: {}", prefix, Endpoint.printable(text), DirectMemory.ADVICE, cause);
         } else {
             LOG.error("{}{}", prefix, Endpoint.printable(text), cause);
         }
