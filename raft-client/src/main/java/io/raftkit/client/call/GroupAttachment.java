@@ -10,12 +10,14 @@ import io.raftkit.client.protocol.Frame.Kind;
 import io.raftkit.client.protocol.Limits;
 import io.raftkit.client.protocol.MemberPorts;
 import io.raftkit.error.InvalidRequestException;
+import io.raftkit.error.OverloadedException;
 import io.raftkit.error.RaftException;
 import io.raftkit.error.UnreachableException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
 import io.raftkit.phrases.Phrase;
+import io.raftkit.transport.netty.wire.Sockets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -200,7 +202,22 @@ public final class GroupAttachment {
                     call.failed(objection);
                 }
             }
-            open.write(this, frames);
+            try {
+                open.write(this, frames);
+            } catch (OutOfMemoryError e) {
+                notWritten(open, frames, Sockets.reason(e));
+            }
+        }
+    }
+
+    /** The last frame was certainly not written. The others may have been, so they fail with the connection. */
+    private void notWritten(HostConnection open, List<Frame> frames, String reason) {
+        Call last = sent.remove(frames.get(frames.size() - 1).number());
+        if (last != null) {
+            last.failed(new OverloadedException(reason, true));
+        }
+        if (frames.size() > 1) {
+            open.close(reason);
         }
     }
 

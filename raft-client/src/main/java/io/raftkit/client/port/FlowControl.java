@@ -30,14 +30,16 @@ final class FlowControl {
     private static final long MAX_UNREAD = Limits.MAX_FRAME_BYTES / 2;
 
     private final boolean isShared;
+    private final UnsentAnswers ofPort;
 
     /** The bytes of answers that the socket has not taken yet. */
     private final AtomicLong unreadBytes = new AtomicLong();
 
     private long load;
 
-    FlowControl(boolean isShared) {
+    FlowControl(boolean isShared, UnsentAnswers ofPort) {
         this.isShared = isShared;
+        this.ofPort = ofPort;
     }
 
     void requested(int cost) {
@@ -62,22 +64,29 @@ final class FlowControl {
                         && (load - cost <= MAX_SHARED_LOAD || cost <= SMALL_REQUEST_BYTES));
     }
 
-    /** The reply, or a failure if the client has too many unread answers. On any thread. */
+    /** The reply, or a failure if the client or the port has too many unread answers. On any thread. */
     Frame unlessUnread(Kind request, Frame reply) {
         Frame sent = reply;
-        if (unreadBytes.get() > MAX_UNREAD) {
-            String reason = "the client has not read " + MAX_UNREAD + " bytes of earlier answers";
+        long unread = unreadBytes.get();
+        // Other replies are short, or are pieces of a backup, which the client cannot ask for again.
+        boolean isRepeatable = request == Kind.READ || request == Kind.EVENTS || request == Kind.COMMAND;
+        if (unread > MAX_UNREAD || (isRepeatable && !ofPort.hasRoom(reply.body().length(), unread))) {
+            String reason = unread > MAX_UNREAD
+                    ? "the client has not read " + MAX_UNREAD + " bytes of earlier answers"
+                    : "the server has no memory for this answer until its clients have read earlier ones";
             sent = Failure.encode(
                     reply.number(),
                     request.hasEffect() ? new OutcomeUnknownException(reason) : new OverloadedException(reason));
         }
         unreadBytes.addAndGet(sent.body().length());
+        ofPort.add(sent.body().length());
         return sent;
     }
 
     /** Called when this many bytes of answers were written to the socket, or dropped because it is closed. */
     void written(long bytes) {
         unreadBytes.addAndGet(-bytes);
+        ofPort.written(bytes);
     }
 
     void readOrWait(Channel channel) {

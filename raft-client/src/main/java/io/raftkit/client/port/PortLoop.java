@@ -26,6 +26,7 @@ public final class PortLoop {
             ClientAuthorizer authorizer,
             EventRequestQuota eventQuota,
             AtomicBoolean isStopping,
+            UnsentAnswers answers,
             TransportLog log) {}
 
     private final EventLoop loop;

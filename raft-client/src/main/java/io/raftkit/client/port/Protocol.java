@@ -35,7 +35,7 @@ sealed interface Protocol {
 
     int revision();
 
-    FlowControl newFlowControl();
+    FlowControl newFlowControl(UnsentAnswers ofPort);
 
     /**
      * The node that serves the client without an ATTACH request; null with {@link ManyGroups}, or if the group
@@ -76,8 +76,8 @@ sealed interface Protocol {
         }
 
         @Override
-        public FlowControl newFlowControl() {
-            return new FlowControl(false);
+        public FlowControl newFlowControl(UnsentAnswers ofPort) {
+            return new FlowControl(false, ofPort);
         }
 
         @Override
@@ -145,8 +145,8 @@ sealed interface Protocol {
         }
 
         @Override
-        public FlowControl newFlowControl() {
-            return new FlowControl(true);
+        public FlowControl newFlowControl(UnsentAnswers ofPort) {
+            return new FlowControl(true, ofPort);
         }
 
         @Override

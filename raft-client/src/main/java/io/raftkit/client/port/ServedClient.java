@@ -19,6 +19,9 @@ import io.raftkit.client.protocol.Limits;
 import io.raftkit.client.protocol.ReadActivityHandler;
 import io.raftkit.error.NotLeaderException;
 import io.raftkit.error.OverloadedException;
+import io.raftkit.error.RaftException;
+import io.raftkit.error.ResultTooLongException;
+import io.raftkit.libraries.DirectMemory;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.transport.netty.wire.ConnectionErrorHandler;
@@ -51,7 +54,7 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
      * which the client was not attached.
      */
     record Reply(
-            ServedClient client, String group, @Nullable ServedGroup from, Frame frame, int load) {}
+            ServedClient client, String group, @Nullable ServedGroup from, Kind request, Frame frame, int load) {}
 
     private final Channel channel;
     private final Consumer<Reply> replies;
@@ -59,6 +62,7 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
     private final ClientAuthorizer authorizer;
     private final EventRequestQuota eventQuota;
     private final AtomicBoolean isStopping;
+    private final UnsentAnswers answers;
     private final TransportLog log;
     private final ServedBackups backups = new ServedBackups();
     private final Map<String, ServedGroup> groups = new HashMap<>();
@@ -100,9 +104,10 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
         this.authorizer = port.authorizer();
         this.eventQuota = port.eventQuota();
         this.isStopping = port.isStopping();
+        this.answers = port.answers();
         this.log = port.log();
         this.protocol = new Protocol.OneGroup(server);
-        this.flow = protocol.newFlowControl();
+        this.flow = protocol.newFlowControl(answers);
     }
 
     EventRequestQuota eventQuota() {
@@ -153,7 +158,7 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
 
     private void greet(ChannelHandlerContext ctx, ClientHandshake.Hello hello) {
         protocol = Protocol.choose(server, hello);
-        flow = protocol.newFlowControl();
+        flow = protocol.newFlowControl(answers);
         RaftNode node = protocol.firstNode();
         ClusterId cluster =
                 node == null ? ClusterId.NONE : node.status().configuration().clusterId();
@@ -282,8 +287,9 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
 
     private void serve(String name, Frame request, int cost) throws ProtocolViolationException {
         ServedGroup group = groups.get(name);
+        Kind kind = request.kind();
         Consumer<Frame> target =
-                reply -> replies.accept(new Reply(this, name, group, flow.unlessUnread(request.kind(), reply), cost));
+                reply -> replies.accept(new Reply(this, name, group, kind, flow.unlessUnread(kind, reply), cost));
         flow.requested(cost);
         if (group != null) {
             group.requested(cost);
@@ -342,10 +348,10 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
      * Writes a group's leader and membership updates, then its replies, then a detach if one is due. Returns whether
      * anything was written.
      */
-    private boolean appendNews(ServedGroup group, List<Frame> answers) {
+    private boolean appendNews(ServedGroup group, List<Frame> answered) {
         group.refresh(turn);
-        List<Frame> frames = takesNews || !answers.isEmpty() || turn == 0 ? group.news(takesNews) : new ArrayList<>();
-        frames.addAll(answers);
+        List<Frame> frames = takesNews || !answered.isEmpty() || turn == 0 ? group.news(takesNews) : new ArrayList<>();
+        frames.addAll(answered);
         protocol.append(channel, group.name(), frames);
         Refusal end = group.end();
         if (end != null) {
@@ -367,6 +373,21 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
         unsent = new ArrayList<>();
         isReplyDue &= batch.isEmpty();
         long bytes = 0;
+        try {
+            append(batch);
+        } catch (RuntimeException | Error e) {
+            channel.close(); // otherwise the client would wait for the lost replies
+            throw e;
+        } finally {
+            for (Reply reply : batch) {
+                bytes += reply.frame().body().length();
+                answers.leftHeap(reply.frame().body().length());
+            }
+            flush(bytes);
+        }
+    }
+
+    private void append(List<Reply> batch) {
         List<Frame> ofGroup = new ArrayList<>(batch.size());
         for (int i = 0; i < batch.size(); i++) {
             Reply reply = batch.get(i);
@@ -374,14 +395,43 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
             if (reply.from() != null) {
                 reply.from().replied(reply.frame().number(), reply.load());
             }
-            bytes += reply.frame().body().length();
+            if (isLarge(reply)) {
+                appendLarge(reply);
+                continue;
+            }
             ofGroup.add(reply.frame());
-            if (i + 1 == batch.size() || !batch.get(i + 1).group().equals(reply.group())) {
+            Reply next = i + 1 < batch.size() ? batch.get(i + 1) : null;
+            if (next == null || isLarge(next) || !next.group().equals(reply.group())) {
                 appendReplies(reply.group(), ofGroup);
                 ofGroup.clear();
             }
         }
-        flush(bytes);
+    }
+
+    private static boolean isLarge(Reply reply) {
+        return reply.frame().body().length() > UnsentAnswers.SMALL_BYTES;
+    }
+
+    /**
+     * Writes a reply that needs a buffer of its own, or a failure if there is no memory for that. The client does not
+     * retry, because each failed allocation costs the server a full garbage collection.
+     */
+    private void appendLarge(Reply reply) {
+        Frame frame = reply.frame();
+        try {
+            appendReplies(reply.group(), List.of(frame));
+        } catch (OutOfMemoryError e) {
+            if (!DirectMemory.isExhausted(e)) {
+                throw e;
+            }
+            log.warnOnce("no direct memory for an answer", DirectMemory.ADVICE);
+            String reason = server.id() + " has no direct memory for an answer of "
+                    + frame.body().length() + " bytes: " + DirectMemory.ADVICE;
+            RaftException failure = reply.request() == Kind.COMMAND
+                    ? new ResultTooLongException(reason, frame.value())
+                    : new OverloadedException(reason, true);
+            appendReplies(reply.group(), List.of(Failure.encode(frame.number(), failure)));
+        }
     }
 
     private void appendReplies(String name, List<Frame> frames) {

@@ -45,6 +45,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +62,9 @@ final class ServedGroup {
     private final long attachment;
     private final RaftNode node;
     private final Map<Long, CompletableFuture<List<Published>>> followed = new HashMap<>();
-    private final Map<Long, CompletableFuture<Bytes>> reads = new HashMap<>();
+
+    /** The thread that completes a query removes it, so that a refused result does not wait for the event loop. */
+    private final Map<Long, CompletableFuture<Bytes>> reads = new ConcurrentHashMap<>();
 
     /** The bytes of memory that this client's unanswered requests to this group take. */
     private long load;
@@ -215,10 +218,9 @@ final class ServedGroup {
     void replied(long number, int cost) {
         load -= cost;
         requests--;
-        if (pendingRequests() == 0) {
+        if (followed.isEmpty()) {
             return;
         }
-        reads.remove(number);
         CompletableFuture<List<Published>> events = followed.get(number);
         if (events != null && events.isDone()) {
             followed.remove(number);
@@ -238,6 +240,7 @@ final class ServedGroup {
         CompletableFuture.allOf(executing.stream()
                         .filter(each -> isOldClient)
                         .map(reads::get)
+                        .filter(Objects::nonNull)
                         .toArray(CompletableFuture<?>[]::new))
                 .handle((answered, failure) -> new Frame(
                         Kind.ANSWER,
@@ -253,8 +256,10 @@ final class ServedGroup {
         long number = request.number();
         CompletableFuture<Bytes> read = node.query(request.body(), Consistency.parse(request.text()));
         reads.put(number, read);
-        IndexedAnswer.withIndex(read)
-                .whenComplete((applied, failure) -> target.accept(answer(number, applied, failure)));
+        IndexedAnswer.withIndex(read).whenComplete((applied, failure) -> {
+            reads.remove(number);
+            target.accept(answer(number, applied, failure));
+        });
     }
 
     private CompletableFuture<Applied> propose(Bytes encoded) {

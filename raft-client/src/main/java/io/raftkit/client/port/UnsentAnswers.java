@@ -1,0 +1,62 @@
+package io.raftkit.client.port;
+
+import io.raftkit.client.protocol.Limits;
+import io.raftkit.libraries.DirectMemory;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Limits the answers of a whole port that no socket has taken yet. An answer waits on the heap until its event loop
+ * copies it to direct memory, and there until the client reads it. Thread-safe; answers that are admitted at the same
+ * moment can exceed a limit together.
+ */
+public final class UnsentAnswers {
+    /** A longer answer is <i>large</i>. It has a buffer of its own, and is refused first. */
+    static final int SMALL_BYTES = 128 << 10;
+
+    private final long heapLimit;
+    private final long limit;
+    private final AtomicLong largeOnHeap = new AtomicLong();
+    private final AtomicLong unsent = new AtomicLong();
+
+    /** Large answers may take half of the heap, and three quarters of the direct memory. */
+    UnsentAnswers(long heapBytes, long directBytes) {
+        this.heapLimit = Math.max(Limits.MAX_FRAME_BYTES, heapBytes / 2);
+        this.limit = Math.max(Limits.MAX_FRAME_BYTES, directBytes / 4 * 3);
+    }
+
+    /** Ignores a limit for direct memory below the heap's, because it does not bind every allocator of Netty. */
+    public static UnsentAnswers ofThisJvm() {
+        long heap = Runtime.getRuntime().maxMemory();
+        return new UnsentAnswers(heap, Math.max(heap, DirectMemory.limit().orElse(heap)));
+    }
+
+    /**
+     * Whether an answer fits. Small answers have some more room, and always fit if their client reads.
+     *
+     * @param ofClient the bytes of the client's earlier unsent answers
+     */
+    boolean hasRoom(int bytes, long ofClient) {
+        return bytes > SMALL_BYTES
+                ? unsent.get() + bytes <= limit && largeOnHeap.get() + bytes <= heapLimit
+                : ofClient < SMALL_BYTES || unsent.get() + bytes <= limit + limit / 6;
+    }
+
+    void add(int bytes) {
+        unsent.addAndGet(bytes);
+        if (bytes > SMALL_BYTES) {
+            largeOnHeap.addAndGet(bytes);
+        }
+    }
+
+    /** Called when one answer was copied to direct memory, or dropped. */
+    void leftHeap(int bytes) {
+        if (bytes > SMALL_BYTES) {
+            largeOnHeap.addAndGet(-bytes);
+        }
+    }
+
+    /** Called when this many bytes of answers were written to a socket, or dropped. */
+    void written(long bytes) {
+        unsent.addAndGet(-bytes);
+    }
+}
