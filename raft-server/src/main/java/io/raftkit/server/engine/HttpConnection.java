@@ -25,8 +25,10 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.raftkit.client.access.AuditLog;
+import io.raftkit.libraries.DirectMemory;
 import io.raftkit.model.Bytes;
 import io.raftkit.server.http.HttpRequest;
 import io.raftkit.server.http.HttpResponse;
@@ -67,6 +69,7 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings({"FutureReturnValueIgnored", "JavaUtilDate"})
 final class HttpConnection extends ChannelInboundHandlerAdapter implements ClientWaits.Waiting {
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
+    private static final int LONG_BODY_BYTES = 64 << 10;
 
     /** The progress of the response to the current request. */
     private enum Answer {
@@ -337,7 +340,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
             var unused = probes.apply(request.rawPath()).thenAccept(response -> onLoop(loop, () -> answer(response)));
             return;
         }
-        PendingRequests.Place admitted = limits.pending.admit(this::processed).orElse(null);
+        PendingRequests pending = authorizer.isOfApplication(request) ? limits.pending : limits.pendingOfServer;
+        PendingRequests.Place admitted = pending.admit(this::processed).orElse(null);
         place = admitted;
         if (admitted == null) {
             answer(HttpResponse.problem(
@@ -366,6 +370,36 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     private void answer(HttpResponse response) {
+        ByteBuf content;
+        try {
+            content = isHead ? Unpooled.EMPTY_BUFFER : toSend(response.body());
+        } catch (OutOfMemoryError exhausted) {
+            HttpRules.discard(response);
+            String reason =
+                    "no direct memory for an answer of " + response.body().length() + " bytes: " + DirectMemory.ADVICE;
+            LOG.warn("a {} request has failed: {}", request.method(), reason);
+            answer(HttpResponse.problem(HttpResponse.FAILED, reason + "; a write may have taken effect"));
+            return;
+        }
+        answer(response, content);
+    }
+
+    /**
+     * Allocates the direct memory for a long body now. Netty would do that after it has written the status line, when
+     * a failure can no longer be reported.
+     */
+    private ByteBuf toSend(Bytes content) {
+        if (content.length() > LONG_BODY_BYTES) {
+            ByteBuf direct = channel.alloc().directBuffer(content.length(), content.length());
+            if (channel.pipeline().get(SslHandler.class) == null) {
+                return direct.writeBytes(content.asByteBuffer());
+            }
+            direct.release(); // the encrypted copy needs this room
+        }
+        return Unpooled.wrappedBuffer(content.asByteBuffer());
+    }
+
+    private void answer(HttpResponse response, ByteBuf body) {
         answer = Answer.BEING_SENT;
         rest = response.rest();
         boolean hasLength = rest == null;
@@ -375,9 +409,6 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         boolean isWhole = rest == null;
         isKeptAlive &= !limits.isStopping || !received.isEmpty();
         isKeptAlive &= isWhole || !isHttp10; // HTTP/1.0 has no chunks: the end of the connection ends the body
-        ByteBuf body = isHead
-                ? Unpooled.EMPTY_BUFFER
-                : Unpooled.wrappedBuffer(response.body().asByteBuffer());
         HttpResponseStatus status = HttpResponseStatus.valueOf(response.status());
         io.netty.handler.codec.http.HttpResponse head = isWhole
                 ? new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, body)
@@ -415,10 +446,19 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
             if (done.isSuccess()) {
                 next.run();
             } else {
+                warnIfExhausted(done.cause());
                 endRest();
                 channel.close();
             }
         });
+    }
+
+    private static boolean warnIfExhausted(Throwable failure) {
+        boolean isExhausted = DirectMemory.isExhausted(failure);
+        if (isExhausted) {
+            LOG.warn("closing a connection for lack of direct memory: {}", DirectMemory.ADVICE);
+        }
+        return isExhausted;
     }
 
     private void sendRest() {
@@ -478,8 +518,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        if (cause instanceof IOException || cause.getCause() instanceof SSLException) {
-            LOG.debug("a client disconnected: {}", cause.toString());
+        if (warnIfExhausted(cause) || cause instanceof IOException || cause.getCause() instanceof SSLException) {
+            LOG.debug("a connection has ended: {}", cause.toString());
         } else {
             LOG.warn("closing a connection after a failure", cause);
         }

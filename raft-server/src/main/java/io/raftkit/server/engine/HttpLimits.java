@@ -31,8 +31,11 @@ final class HttpLimits {
     /** Connections whose client has not read the answer yet; limited in bytes, like uploads. */
     final ClientWaits answers;
 
-    /** Requests that wait for the response of their {@code RequestHandler}. */
+    /** Requests that wait for the response of the application's {@code RequestHandler}. */
     final PendingRequests pending;
+
+    /** Requests to the server's own routes. They count apart, so that an operator can see and end an overload. */
+    final PendingRequests pendingOfServer;
 
     /** Whether the server is stopping, so that a connection closes after its answer unless more data has arrived. */
     boolean isStopping;
@@ -41,6 +44,7 @@ final class HttpLimits {
     HttpLimits(LongSupplier clock) {
         silent = new ClientWaits(MAX_SILENT, CLIENT_TIMEOUT, clock);
         pending = new PendingRequests(MAX_CONCURRENT, CLIENT_TIMEOUT, clock);
+        pendingOfServer = new PendingRequests(MAX_CONCURRENT, CLIENT_TIMEOUT, clock);
         long bytes = Runtime.getRuntime().maxMemory() / 4;
         uploads = new ClientWaits(bytes, CLIENT_TIMEOUT, clock);
         answers = new ClientWaits(bytes, CLIENT_TIMEOUT, clock);

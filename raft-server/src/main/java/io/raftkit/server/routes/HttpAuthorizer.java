@@ -78,10 +78,15 @@ public final class HttpAuthorizer {
         Optional<HttpResponse> refusal =
                 needsNoToken(request, needed) ? ofWebPage(request) : Optional.of(lacking(request, role, needed));
         // Do not log application paths, which may contain keys and values.
-        String what =
-                needed == Role.READ || needed == Role.WRITE ? "a request to " + needed.word() : request.toString();
+        String what = isOfApplication(request) ? "a request to " + needed.word() : request.toString();
         refusal.ifPresent(answer -> policy.audit().refused(what, role, from, outcome(answer)));
         return refusal.map(answer -> answer.with(FailureCode.HEADER, FailureCode.NOT_ALLOWED.label()));
+    }
+
+    /** Whether the request goes to a route of the application, and not to one of the server. */
+    public boolean isOfApplication(HttpRequest request) {
+        Role needed = RouteRoles.needed(request, options.isHost).orElse(null);
+        return needed == Role.READ || needed == Role.WRITE;
     }
 
     /** Passes an allowed request to its route, and logs the outcome of an administrative one. */

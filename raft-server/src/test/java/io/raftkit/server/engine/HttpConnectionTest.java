@@ -39,7 +39,11 @@ class HttpConnectionTest {
     private final Values store = new Values(MAX_VALUE_BYTES);
     private final FixedAdministration administration = new FixedAdministration();
     private RequestHandler routes = new ServerRoutes(
-            Map.of("/status", () -> HttpResponse.json(Bytes.utf8("{}").toByteArray())),
+            Map.of(
+                    "/status",
+                    () -> HttpResponse.json(Bytes.utf8("{}").toByteArray()),
+                    "/metrics",
+                    () -> HttpResponse.text("")),
             CompletableFuture::new,
             administration.routes(Duration.ofMinutes(1)),
             store);
@@ -85,7 +89,8 @@ class HttpConnectionTest {
     void probesNeedNoTokenAndDoNotCountAsConcurrentRequests() throws Exception {
         channel = connect(Access.read(
                 null, Files.writeString(directory.resolve("t"), TOKEN), new HostPort(Addresses.LOOPBACK, 1), false));
-        while (limits.pending.admit(response -> {}).isPresent()) {
+        while (limits.pending.admit(response -> {}).isPresent()
+                || limits.pendingOfServer.admit(response -> {}).isPresent()) {
             // as many requests as the server processes at once
         }
 
@@ -326,8 +331,18 @@ class HttpConnectionTest {
             polling.add(channel);
         }
         channel = connect(Access.open());
-        assertThat(ask("GET /status HTTP/1.1\n\n")).startsWith("HTTP/1.1 503");
+        assertThat(ask("GET /kv/a HTTP/1.1\n\n")).startsWith("HTTP/1.1 503");
         return polling;
+    }
+
+    @Test
+    void theServersOwnRoutesAreAnsweredWhileTheApplicationHasAllPlaces() {
+        List<EmbeddedChannel> polling = poll("GET /next HTTP/1.1\n\n", new CompletableFuture<>());
+
+        for (String path : List.of("/status", "/metrics", "/members")) {
+            assertThat(ask("GET " + path + " HTTP/1.1\n\n")).as(path).startsWith("HTTP/1.1 200");
+        }
+        polling.forEach(EmbeddedChannel::finishAndReleaseAll);
     }
 
     @Test
@@ -348,7 +363,7 @@ class HttpConnectionTest {
         List<EmbeddedChannel> polling = poll("GET /next HTTP/1.1\n\n".repeat(2), new CompletableFuture<>());
         now += HttpLimits.CLIENT_TIMEOUT.toNanos();
 
-        assertThat(ask("GET /status HTTP/1.1\n\n")).startsWith("HTTP/1.1 200");
+        assertThat(ask("POST /a=1 HTTP/1.1\n\n")).startsWith("HTTP/1.1 200");
 
         channel = polling.get(0);
         assertThat(answers()).startsWith("HTTP/1.1 503").contains("waited longest");
