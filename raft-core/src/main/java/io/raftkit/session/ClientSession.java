@@ -207,9 +207,8 @@ public final class ClientSession {
 
     public CompletableFuture<Bytes> propose(Bytes command, long ticket, Duration maxWait) {
         Answer answer = submit(command, ticket, Deadlines.nanos(maxWait));
-        Duration requestTimeout = link.requestTimeout();
-        if (requestTimeout.compareTo(maxWait) < 0) {
-            deadlines.add(requestTimeout, answer, () -> giveUp(answer).ifPresent(answer::completeExceptionally));
+        if (link.requestTimeout().compareTo(maxWait) < 0) {
+            withdrawLater(answer);
         }
         deadlines.add(
                 maxWait,
@@ -221,8 +220,18 @@ public final class ClientSession {
     }
 
     /** Withdraws a command that no leader has accepted, unless it only waits for its turn at slow links or disks. */
-    private synchronized Optional<RaftException> giveUp(Answer answer) {
-        return backlog.awaitsCommits() ? Optional.empty() : answer.withdraw();
+    private void withdrawLater(Answer answer) {
+        deadlines.add(link.requestTimeout(), answer, () -> {
+            if (awaitsCommits()) {
+                withdrawLater(answer);
+            } else {
+                answer.withdraw().ifPresent(answer::completeExceptionally);
+            }
+        });
+    }
+
+    private synchronized boolean awaitsCommits() {
+        return backlog.awaitsCommits();
     }
 
     public CompletableFuture<Bytes> proposeWhenRoom(Bytes content) throws InterruptedException {
@@ -439,7 +448,10 @@ public final class ClientSession {
             window.narrow();
         } else if (failure instanceof OverloadedException overload && overload.isBacklog()) {
             window.throttle(sent.command);
+            window.isOverloaded = true;
             backlog.refused(overload);
+        } else if (failure != null && !(failure instanceof OverloadedException)) {
+            window.isOverloaded = false;
         }
         if (sent.command.isGivenUp) {
             var unused = window.withdraw(sent.command);

@@ -100,21 +100,21 @@ final class Command {
     /**
      * Withdraws the command if no attempt can have had an effect, and returns the reason for its failure.
      *
-     * @param isThrottled whether the session holds commands back because the leader is overloaded
+     * @param isOverloaded whether the session holds commands back because the leader is overloaded
      */
-    Optional<RaftException> withdraw(boolean isThrottled) {
+    Optional<RaftException> withdraw(boolean isOverloaded) {
         if (isDecided || (!isWithdrawn && (isInFlight() || isUncertain))) {
             return Optional.empty();
         }
         isWithdrawn = true;
         if (refusal == null) {
-            refusal = harmless == null ? notSent(isThrottled) : harmless;
+            refusal = harmless == null ? notSent(isOverloaded) : harmless;
         }
         return Optional.of(refusal);
     }
 
-    private static RaftException notSent(boolean isThrottled) {
-        return isThrottled
+    private static RaftException notSent(boolean isOverloaded) {
+        return isOverloaded
                 ? new OverloadedException("the command was not sent, because the leader is overloaded", true)
                 : new NotLeaderException("the command was not sent", null);
     }

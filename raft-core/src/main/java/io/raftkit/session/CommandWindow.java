@@ -57,6 +57,9 @@ final class CommandWindow {
     /** How many pending commands were sent as a Skip, which takes no room at the leader or in the send window. */
     private int skips;
 
+    /** Whether the last attempt that certainly failed was refused by an overloaded leader. */
+    boolean isOverloaded;
+
     private long addedBytes;
     private long pendingBytes;
     private long lastSequence;
@@ -128,7 +131,7 @@ final class CommandWindow {
 
     /** Withdraws a command if no attempt can have had an effect, and returns the reason for its failure. */
     Optional<RaftException> withdraw(Command command) {
-        Optional<RaftException> reason = command.withdraw(isThrottled());
+        Optional<RaftException> reason = command.withdraw(isOverloaded);
         if (reason.isPresent()) {
             pendingBytes -= command.bytes.length();
             command.bytes = Bytes.EMPTY;
@@ -252,6 +255,7 @@ final class CommandWindow {
         }
         if (pending.isEmpty()) {
             reachCommands = MAX_PENDING;
+            isOverloaded = false;
         } else {
             pending.getFirst().previous = null;
         }

@@ -14,10 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Not thread-safe: the lock of its {@link ClientSession} guards it.
  */
-public final class SessionBacklog {
-    /** The message of a refusal for slow links or disks. Sessions recognize it, so it must not change. */
-    public static final String UNCOMMITTED = "commands arrive faster than the links and disks commit them: send fewer";
-
+final class SessionBacklog {
     static final long NO_DEADLINE = Long.MAX_VALUE;
 
     /**
@@ -62,23 +59,27 @@ public final class SessionBacklog {
 
     /** Records that the leader has refused a command because of its backlog. */
     void refused(OverloadedException refusal) {
-        awaitsCommits = String.valueOf(refusal.getMessage()).contains(UNCOMMITTED);
+        awaitsCommits = String.valueOf(refusal.getMessage()).contains(SessionRequest.UNCOMMITTED);
     }
 
     /** Whether the commands wait for links or disks, and not for the state machine. */
     boolean awaitsCommits() {
-        return awaitsCommits && window.isThrottled();
+        return awaitsCommits && window.isOverloaded;
     }
 
     /** Whether a new command is accepted. If not, the refusal is recorded. */
     boolean admits(long maxWaitNanos) {
-        if (!window.isAtSendLimit() || previous == null) {
+        if (previous == null || !(window.isAtSendLimit() || awaitsCommits())) {
             return true;
         }
         long now = link.nanoTime();
         long timeout = link.requestTimeout().toNanos();
         long measured = now - previous.begunAt;
         long nanosPerCommand = measured / (window.oldest() - previous.firstSequence + 1);
+        if (!window.isAtSendLimit()) { // one of many sessions, whose share is less than the smallest send window
+            long allowed = Math.max(maxWaitNanos / 4, maxWaitNanos - timeout / 4 * 3); // short, for a quick recovery
+            return measured < timeout / 10 || nanosPerCommand <= allowed / window.size();
+        }
         long wait = awaitsCommits ? maxWaitNanos : Math.min(maxWaitNanos, timeout + timeout / 2);
         if (now - refusedAt >= timeout / 5) {
             refusedWaitNanos = 0;

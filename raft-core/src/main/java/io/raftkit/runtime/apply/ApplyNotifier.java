@@ -63,7 +63,7 @@ final class ApplyNotifier {
         reads.applied(cursor.lastApplied());
         events.deliver();
         timers.applied(cursor.lastTerm());
-        sessionExpiry.applied(proposals::propose);
+        sessionExpiry.applied(proposals::expire);
         hasher.applied();
         long bytes = LogEntry.sizeBytes(entries);
         // Call the committer before the snapshot taker, which may ask it to commit the state.
@@ -79,7 +79,7 @@ final class ApplyNotifier {
         timers.applied(cursor.lastTerm());
         checksums.restored(cursor.lastApplied());
         hasher.restored();
-        sessionExpiry.applied(proposals::propose);
+        sessionExpiry.applied(proposals::expire);
         committer.restored(snapshot);
         afterApplying.run();
     }

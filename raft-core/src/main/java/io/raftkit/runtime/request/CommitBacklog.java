@@ -27,18 +27,25 @@ final class CommitBacklog {
     /** Longer batches are split, so that a slow link makes room steadily. */
     private static final long MAX_BATCH_BYTES = 64 << 10;
 
+    private static final long MAX_POLL_NANOS = 500_000_000;
+
     /**
      * Commands that were appended or forwarded together.
      *
      * @param key the log index or the request number of the last one
      * @param sendNanos how long before them the last settled batch had been added
      * @param settledBefore {@link SharedPipeline#settledBytes} at {@code addedAt}
+     * @param bytesAhead the bytes of this group that were on the way then
      */
-    private record Batch(long key, long bytes, long addedAt, long sendNanos, long settledBefore, boolean isAlone) {}
+    private record Batch(long key, long bytes, long addedAt, long sendNanos, long settledBefore, long bytesAhead, boolean isAlone) {}
 
     final CommitPace pace;
 
-    private final long shortestProbeNanos;
+    /** How often waiting commands look for room, at least. */
+    final long pollNanos;
+
+    private final long timeoutNanos;
+    private final boolean isOnHost;
     private final Inbox inbox;
     private final EventLoop clock;
     private final SharedPipeline pipeline;
@@ -56,29 +63,58 @@ final class CommitBacklog {
     private volatile long bytes;
     private volatile boolean isLeader;
     private long lastSettledAddedAt;
+    private boolean isExpiryScheduled;
 
     CommitBacklog(NodeSettings settings, Inbox inbox, EventLoop clock) {
         this.pace = new CommitPace(settings.config().requestTimeout(), clock.nanoTime());
-        this.shortestProbeNanos = settings.config().requestTimeout().toNanos() / 20;
+        this.timeoutNanos = settings.config().requestTimeout().toNanos();
+        this.pollNanos = Math.min(MAX_POLL_NANOS, timeoutNanos / 20);
+        this.isOnHost = settings.limits().isShared();
         this.inbox = inbox;
         this.clock = clock;
         this.pipeline = settings.limits().pipeline();
     }
 
-    /** Whether one more command may enter the inbox. */
-    boolean hasRoom() {
-        if (isWithin(pace.limit())) {
+    /** Whether one more command may enter the inbox, while the oldest one has waited for so long. */
+    boolean hasRoom(long waitedNanos) {
+        if (isWithin(pace.limits()) && !(isOnHost && yields(waitedNanos))) {
             return true;
         }
+        long now = clock.nanoTime();
         if (bytes > 0) {
-            pace.full(clock.nanoTime());
+            pace.full(now);
+        }
+        if (isOnHost) {
+            pipeline.waiting(waitedNanos, now, pollNanos);
         }
         return !isLeader && needsProbe();
     }
 
+    /** Whether a group with much older commands competes for the same links or disk. Its burst must end in time. */
+    private boolean yields(long waitedNanos) {
+        if (!pace.hasQueued()) {
+            return false;
+        }
+        long now = clock.nanoTime();
+        return pace.isSaturated(now) && pipeline.longestWait(now) - waitedNanos > timeoutNanos / 5;
+    }
+
     /** Whether a command that passes the waiting ones may enter the inbox. */
     boolean hasRoomToPass() {
-        return isWithin(pace.limit() + pace.limit() / 2 + Budget.SHARE);
+        long limit = pace.limits().host() / 2 * 3 + Budget.SHARE;
+        return isWithin(new CommitPace.Limits(limit, limit, 0));
+    }
+
+    /** Records that commands without room are refused until this time. */
+    void refusingUntil(long time) {
+        if (pace.hasQueued()) { // otherwise they were lost or have stalled, which says nothing about other groups
+            pipeline.refusingUntil(time);
+        }
+    }
+
+    /** Whether a group of this host refuses commands, and this one probably shares its bottleneck. */
+    boolean sharesOverload(long now) {
+        return pace.hasQueued() && pipeline.isRefusing(now);
     }
 
     /** See {@link CommitPace#expectedNanos}. */
@@ -91,13 +127,14 @@ final class CommitBacklog {
      * the rest. That is at least one command, which is too much if there are many groups: they then take turns, as their
      * measurements expire.
      */
-    private boolean isWithin(long limit) {
+    private boolean isWithin(CommitPace.Limits limits) {
         long own = bytes + inbox.proposalBytes();
         if (own - counted.get() >= Budget.SHARE) {
             count(own);
         }
         long all = pipeline.bytes() - counted.get() + own;
-        if (all <= limit) {
+        long limit = limits.host();
+        if (own < limits.proven() || (own <= limits.group() && all <= limit)) {
             return true;
         }
         return own <= limit / Math.max(1, pipeline.busyGroups())
@@ -115,7 +152,7 @@ final class CommitBacklog {
         long lastAt = batches.getLast().addedAt();
         long pause =
                 Math.max(2 * pace.lastLatency(), lastAt - batches.getFirst().addedAt());
-        return clock.nanoTime() - lastAt >= Math.max(shortestProbeNanos, pause);
+        return clock.nanoTime() - lastAt >= Math.max(pollNanos, pause);
     }
 
     void appended(List<LogEntry> entries) {
@@ -156,8 +193,27 @@ final class CommitBacklog {
     private synchronized void add(long key, long size, boolean isSingle, long now) {
         lastSettledAddedAt = batches.isEmpty() ? now : lastSettledAddedAt;
         boolean isAlone = isSingle && batches.isEmpty() && pipeline.bytes() == counted.get();
-        batches.add(new Batch(key, size, now, now - lastSettledAddedAt, pipeline.settledBytes(), isAlone));
+        batches.add(new Batch(key, size, now, now - lastSettledAddedAt, pipeline.settledBytes(), bytes, isAlone));
         bytes += size;
+        if (!isLeader && !isExpiryScheduled) {
+            isExpiryScheduled = true;
+            clock.schedule(timeoutNanos, this::expire);
+        }
+    }
+
+    /** Stops counting forwarded commands that have timed out. No later answer may come to show that they were lost. */
+    private synchronized void expire() {
+        long now = clock.nanoTime();
+        while (!isLeader && !batches.isEmpty() && now - batches.getFirst().addedAt() >= timeoutNanos) {
+            Batch lost = batches.remove();
+            awaited.remove(lost.key());
+            bytes -= lost.bytes();
+        }
+        recount();
+        isExpiryScheduled = !isLeader && !batches.isEmpty();
+        if (isExpiryScheduled) {
+            clock.schedule(batches.getFirst().addedAt() + timeoutNanos - now, this::expire);
+        }
     }
 
     void committed(long index) {
@@ -193,8 +249,10 @@ final class CommitBacklog {
         long longest = now - first.addedAt();
         long gap = Math.min(longest, pipeline.quietNanos(now));
         long settled = pipeline.settled(size, now) - last.settledBefore();
+        long own = last.bytesAhead() + last.bytes();
         pace.measure(
-                new CommitPace.Sample(now - last.addedAt(), longest, last.isAlone(), settled, last.sendNanos(), gap),
+                new CommitPace.Sample(now - last.addedAt(), longest, last.isAlone(), settled, own, last.sendNanos(), gap),
+                pipeline.isRefusing(now),
                 now);
         lastSettledAddedAt = last.addedAt();
         bytes -= size;

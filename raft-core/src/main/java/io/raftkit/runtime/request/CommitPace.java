@@ -15,6 +15,9 @@ final class CommitPace {
     /** The least limit while commands do not queue, because the measured rate is then only that of the clients. */
     private static final long GUESS_BYTES = 2 << 20;
 
+    /** Only prevents an overflow. */
+    private static final double MAX_GAIN = 1e6;
+
     /**
      * What a commit, or an answer of the leader, shows.
      *
@@ -22,10 +25,20 @@ final class CommitPace {
      * @param longestLatency the time of the oldest one
      * @param isAlone whether it was a single command that had the links and disks to itself
      * @param bytes all bytes that were settled during {@code latency}
+     * @param ownBytes the part of them that belongs to this group
      * @param sendNanos the time in which those bytes had been admitted
      * @param gap for how long no command was settled before
      */
-    record Sample(long latency, long longestLatency, boolean isAlone, long bytes, long sendNanos, long gap) {}
+    record Sample(long latency, long longestLatency, boolean isAlone, long bytes, long ownBytes, long sendNanos, long gap) {}
+
+    /**
+     * The bytes that may be on the way. A standalone node is a host with one group.
+     *
+     * @param host the limit for all groups of the host together
+     * @param group the limit for this group. It matters if the transport lets the groups take turns
+     * @param proven what this group may have whatever the others have, because its own commands are fast
+     */
+    record Limits(long host, long group, long proven) {}
 
     private final long timeoutNanos;
     private boolean isLeader;
@@ -37,7 +50,7 @@ final class CommitPace {
     private long syncNanos;
 
     private volatile long lastLatency;
-    private volatile long limit = GUESS_BYTES;
+    private volatile Limits limits = new Limits(GUESS_BYTES, GUESS_BYTES, 0);
 
     /** In bytes per nanosecond. */
     private volatile double rate;
@@ -50,16 +63,13 @@ final class CommitPace {
     /** Until when commands count as queuing for the links or disks. */
     private volatile long saturatedUntil;
 
-    private volatile long refusingUntil;
-
     CommitPace(Duration requestTimeout, long now) {
         this.timeoutNanos = requestTimeout.toNanos();
         this.saturatedUntil = now;
-        this.refusingUntil = now;
     }
 
-    long limit() {
-        return limit;
+    Limits limits() {
+        return limits;
     }
 
     long lastLatency() {
@@ -76,7 +86,12 @@ final class CommitPace {
         return exceedsAllowed && isSaturated(now);
     }
 
-    private boolean isSaturated(long now) {
+    /** Whether commands queued at the last measurement. */
+    boolean hasQueued() {
+        return lastingLatency > 0;
+    }
+
+    boolean isSaturated(long now) {
         return now - saturatedUntil < 0;
     }
 
@@ -87,11 +102,7 @@ final class CommitPace {
         }
     }
 
-    void refusingUntil(long time) {
-        refusingUntil = time;
-    }
-
-    void measure(Sample sample, long now) {
+    void measure(Sample sample, boolean isRefusing, long now) {
         long latency = sample.latency();
         if (!sample.isAlone() && sample.longestLatency() > 3 * unloadedNanos() + timeoutNanos / 100) {
             saturatedUntil = now + 3 * timeoutNanos / 10;
@@ -104,10 +115,15 @@ final class CommitPace {
         lastLatency = latency;
 
         // Delayed acknowledgements arrive faster than their commands were sent.
-        rate = sample.bytes() / (1.0 + (isSaturated ? Math.max(latency, sample.sendNanos()) : latency));
+        double nanos = 1.0 + (isSaturated ? Math.max(latency, sample.sendNanos()) : latency);
+        rate = sample.bytes() / nanos;
+        double gain = Math.min(MAX_GAIN, allowedNanos() / nanos);
         // The leader's state machine delays a follower's commands too, so a follower is generous until it refuses.
-        long least = isSaturated && (isLeader || now - refusingUntil < 0) ? 0 : GUESS_BYTES;
-        limit = Math.max(least, (long) Math.min(Long.MAX_VALUE / 2.0, rate * allowedNanos()));
+        long least = isSaturated && (isLeader || isRefusing) ? 0 : guessBytes();
+        limits = new Limits(
+                Math.max(least, (long) (gain * sample.bytes())),
+                Math.max(least, (long) (gain * sample.ownBytes())),
+                gain < 2 ? 0 : 2 * sample.ownBytes());
     }
 
     /**
@@ -116,6 +132,11 @@ final class CommitPace {
      */
     private long nextSyncNanos(long gap) {
         return gap > 3 * timeoutNanos / 20 ? 0 : Math.max(syncNanos, Math.min(gap, syncNanos + gap / 4));
+    }
+
+    /** The guesses of all followers add up at the leader. */
+    private long guessBytes() {
+        return isLeader ? GUESS_BYTES : GUESS_BYTES / 2;
     }
 
     private long unloadedNanos() {
@@ -134,7 +155,7 @@ final class CommitPace {
     /** Forgets the rate, because the leader has changed. */
     void restart(boolean isLeaderNow, long now) {
         isLeader = isLeaderNow;
-        limit = GUESS_BYTES;
+        limits = new Limits(guessBytes(), guessBytes(), 0);
         lastingLatency = 0;
         lastLatency = 0;
         saturatedUntil = now;

@@ -206,8 +206,18 @@ public final class PendingProposals {
         return answer;
     }
 
+    /** Proposes to end the listed sessions, except those that are only silent because their requests are queued here. */
+    public void expire(SessionRequest.Expire request) {
+        List<SessionRequest.Silent> silent = request.sessions().stream()
+                .filter(each -> !shedder.hasRequestOf(each.session()))
+                .toList();
+        if (!silent.isEmpty()) {
+            propose(new SessionRequest.Expire(request.term(), silent));
+        }
+    }
+
     /** Proposes a session request without awaiting its result. If it is refused at once, that is only logged. */
-    public void propose(SessionRequest request) {
+    private void propose(SessionRequest request) {
         try {
             inbox.offer(open(request.encode(), true, Proposal.UNCHECKED, new Result(isOwnThread)));
         } catch (RaftException e) {
@@ -223,18 +233,13 @@ public final class PendingProposals {
     /** Proposes a command of a client, which is also told the index. */
     CompletableFuture<Applied> apply(Bytes command, boolean isOfSession, int checkedBy) {
         ResultWithIndex answer = new ResultWithIndex(isOwnThread);
-        offer(open(command, isOfSession, checkedBy, answer));
-        return answer;
-    }
-
-    /**
-     * If a renewal has to wait behind the commands of its session, a copy goes ahead, so that the leader does not
-     * expire the session meanwhile. The client must not get its answer: it would take those commands for lost.
-     */
-    private void offer(Proposal proposal) {
-        if (shedder.offer(proposal) && proposal.isOfSession() && SessionRequest.renews(proposal.command())) {
-            propose(new SessionRequest.KeepAlive(SessionRequest.sessionOf(proposal.command()), 0));
+        boolean isAdmitted = shedder.offer(open(command, isOfSession, checkedBy, answer));
+        if (!isAdmitted && isOfSession && SessionRequest.renews(command) && !availability.isLeader()) {
+            // The leader cannot see this queue, and must not expire the session. The client must not get the answer to
+            // this copy: it would take its queued commands for lost.
+            propose(new SessionRequest.KeepAlive(SessionRequest.sessionOf(command), 0));
         }
+        return answer;
     }
 
     Proposal open(Bytes command, boolean isOfSession, int checkedBy, Answer<?> answer) {
@@ -292,7 +297,7 @@ public final class PendingProposals {
             } else if (availability.isLeaderWithFullDisk()) {
                 decide(proposal.id(), Outcome.DISK_FULL, 0, Bytes.EMPTY, null);
             } else if (inbox.hasRoomFor(proposal)) {
-                offer(proposal);
+                shedder.offer(proposal);
             } else {
                 decide(proposal.id(), Outcome.OVERLOADED, 0, Bytes.EMPTY, null);
             }

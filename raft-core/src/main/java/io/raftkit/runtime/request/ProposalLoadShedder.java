@@ -5,7 +5,7 @@ import io.raftkit.runtime.node.Availability;
 import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeSettings;
-import io.raftkit.session.SessionBacklog;
+import io.raftkit.session.SessionRequest;
 import io.raftkit.spi.EventLoop;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -25,13 +25,13 @@ final class ProposalLoadShedder {
             "the leader gets commands faster than its state machine applies them: send fewer";
 
     /** The longest request that counts as small, such as the release of a lock. */
-    private static final int SMALL_BYTES = 512;
+    private static final int SMALL_BYTES = 1024;
 
     private final Backlog backlog;
     private final CommitBacklog commits;
     private final long timeoutNanos;
 
-    /** The period of the timer, and the unit of all short waits: 0.5 s with the defaults. */
+    /** The unit of all short waits: 0.5 s with the defaults. */
     private final long tickNanos;
 
     private final EventLoop apply;
@@ -56,6 +56,7 @@ final class ProposalLoadShedder {
     /** The sessions of which a small command has passed the queue since {@link #passedSince}. */
     private final Set<Long> passed = new HashSet<>();
 
+    private long passedBytes;
     private long passedSince;
 
     /** {@code refuse} is called with the reason, by {@link #offer} or on the apply loop, without the lock. */
@@ -83,25 +84,24 @@ final class ProposalLoadShedder {
         this.awaitedCommitsAt = refusingUntil;
     }
 
-    /** Admits, queues or refuses a proposal. Returns whether it was queued. */
+    /** Admits, queues or refuses a proposal. Returns whether it was admitted at once. */
     boolean offer(Proposal proposal) {
-        if ((!hasWaiting && takeRoom(proposal)) || passes(proposal)) {
+        if ((!hasWaiting && takeRoom(proposal, 0)) || passes(proposal)) {
             inbox.offer(proposal);
-            return false;
+            return true;
         }
-        boolean isQueued = hold(proposal);
-        if (!isQueued) {
+        if (!hold(proposal)) {
             refuse.accept(proposal, reason());
         }
-        return isQueued;
+        return false;
     }
 
     /** Requests that open, renew or end sessions need no room: an overload must not cost a client its locks. */
-    private boolean takeRoom(Proposal proposal) {
+    private boolean takeRoom(Proposal proposal, long waitedNanos) {
         if (!ProposalQueue.hasCommand(proposal)) {
             return true;
         }
-        if (!commits.hasRoom()) {
+        if (!commits.hasRoom(waitedNanos)) {
             awaitsCommits = true;
             awaitedCommitsAt = apply.nanoTime();
             return false;
@@ -132,14 +132,18 @@ final class ProposalLoadShedder {
         long now = apply.nanoTime();
         if (now - passedSince >= tickNanos) {
             passed.clear();
+            passedBytes = 0;
             passedSince = now;
         }
-        return session != 0
+        boolean passes = session != 0
                 && awaitsCommits
                 && request.command().length() <= SMALL_BYTES
+                && passedBytes <= commits.pace.limits().host() / 8 // many sessions must not starve the queue
                 && commits.hasRoomToPass()
                 && passed.add(session)
                 && takeRoomInStateMachine();
+        passedBytes += passes ? Inbox.sizeOf(request) : 0;
+        return passes;
     }
 
     private synchronized boolean hold(Proposal proposal) {
@@ -147,7 +151,8 @@ final class ProposalLoadShedder {
         // Followers limit what they forward. If the leader refused that, they would fill their links with further
         // tries.
         boolean mayRefuse = ProposalQueue.hasCommand(proposal) && (!awaitsCommits || waiting.exceedsOwnShare(proposal));
-        if (mayRefuse && (now - refusingUntil < 0 || isOverdue(now))) {
+        boolean isRefusing = now - refusingUntil < 0 || (awaitsCommits && commits.sharesOverload(now));
+        if (mayRefuse && (isRefusing || isOverdue(now))) {
             refusing(now);
             return false;
         }
@@ -181,14 +186,14 @@ final class ProposalLoadShedder {
     private void refusing(long now) {
         refusingUntil = now + 4 * tickNanos;
         if (awaitsCommits) {
-            commits.pace.refusingUntil(refusingUntil);
+            commits.refusingUntil(refusingUntil);
         } else {
             backlog.refused();
         }
     }
 
     private String reason() {
-        return awaitsCommits ? SessionBacklog.UNCOMMITTED : UNAPPLIED;
+        return awaitsCommits ? SessionRequest.UNCOMMITTED : UNAPPLIED;
     }
 
     /** Calls {@link Backlog#served}, and then admits or refuses queued commands. On the apply loop. */
@@ -209,6 +214,10 @@ final class ProposalLoadShedder {
     /** Whether commands are queued or refused now. */
     boolean isBusy() {
         return hasWaiting || apply.nanoTime() - refusingUntil < 0;
+    }
+
+    synchronized boolean hasRequestOf(long session) {
+        return waiting.hasRequestOf(session);
     }
 
     long shedCommands() {
@@ -247,13 +256,13 @@ final class ProposalLoadShedder {
     }
 
     private void admitWaiting(long now) {
-        while (!waiting.isEmpty() && takeRoom(waiting.next())) {
+        while (!waiting.isEmpty() && takeRoom(waiting.next(), waiting.longestWait(now))) {
             inbox.offer(waiting.remove());
         }
         hasWaiting = !waiting.isEmpty();
         if (hasWaiting && !isCheckScheduled) {
             isCheckScheduled = true;
-            apply.schedule(Math.min(tickNanos, nanosUntilOverdue(now)), check);
+            apply.schedule(Math.min(commits.pollNanos, nanosUntilOverdue(now)), check);
         }
     }
 }

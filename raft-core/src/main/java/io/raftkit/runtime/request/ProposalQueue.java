@@ -29,12 +29,16 @@ final class ProposalQueue {
     private final NodeId self;
     private final long maxBytes;
 
+    /** By how much a proposal may be younger than one that it overtakes. Without a limit, a burst would end too late. */
+    private final long maxLeadNanos;
+
     /** The forwarded proposals. {@link PendingRequests} counts those of this node's clients. */
     private final Budget forwardedBytes;
 
     ProposalQueue(NodeSettings settings) {
         this.self = settings.self();
         this.maxBytes = settings.config().maxPendingBytes();
+        this.maxLeadNanos = settings.config().requestTimeout().toNanos() / 10 * 3;
         this.forwardedBytes = settings.limits().forRequests();
     }
 
@@ -74,9 +78,11 @@ final class ProposalQueue {
         count(proposal, 1);
     }
 
-    /** The proposal that has its turn. The queue must not be empty. */
+    /** The proposal that has its turn, unless another is much older. The queue must not be empty. */
     Proposal next() {
-        return waiting.values().iterator().next().getFirst().proposal();
+        Waiting turn = waiting.values().iterator().next().getFirst();
+        Waiting oldest = oldest();
+        return (turn.since() - oldest.since() > maxLeadNanos ? oldest : turn).proposal();
     }
 
     /** Removes the {@link #next} proposal. */
@@ -94,11 +100,15 @@ final class ProposalQueue {
 
     /** How long the oldest proposal has waited; 0 if there is none. */
     long longestWait(long now) {
-        long longest = 0;
+        return waiting.isEmpty() ? 0 : now - oldest().since();
+    }
+
+    private Waiting oldest() {
+        Waiting oldest = waiting.values().iterator().next().getFirst();
         for (Deque<Waiting> ofServer : waiting.values()) {
-            longest = Math.max(longest, now - ofServer.getFirst().since());
+            oldest = ofServer.getFirst().since() - oldest.since() < 0 ? ofServer.getFirst() : oldest;
         }
-        return longest;
+        return oldest;
     }
 
     private void count(Proposal proposal, int change) {

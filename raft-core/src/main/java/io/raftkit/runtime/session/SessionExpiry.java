@@ -100,7 +100,7 @@ public final class SessionExpiry {
      *
      * @param propose proposes a request
      */
-    public void applied(Consumer<SessionRequest> propose) {
+    public void applied(Consumer<SessionRequest.Expire> propose) {
         if (leadingTerm != measuredTerm) {
             check(propose); // a new leader begins to count now, not at the next check
         }
@@ -110,7 +110,7 @@ public final class SessionExpiry {
         }
     }
 
-    private void schedule(long wait, Consumer<SessionRequest> propose) {
+    private void schedule(long wait, Consumer<SessionRequest.Expire> propose) {
         long own = ++timer;
         isScheduled = !state.sessions().all().isEmpty();
         if (isScheduled) {
@@ -128,7 +128,7 @@ public final class SessionExpiry {
      * the leader. The leader of such a group waits for up to half of the time until the next expiry, so that a pause of
      * its process within that wait still expires no session.
      */
-    private void scheduleNext(Consumer<SessionRequest> propose) {
+    private void scheduleNext(Consumer<SessionRequest.Expire> propose) {
         isScheduled = false;
         quietWait = 0;
         if (!quiet.isQuiet() || leadingTerm != measuredTerm) {
@@ -140,7 +140,7 @@ public final class SessionExpiry {
         }
     }
 
-    private void check(Consumer<SessionRequest> propose) {
+    private void check(Consumer<SessionRequest.Expire> propose) {
         untilCheck = CHECK_NANOS;
         long term = leadingTerm;
         if (term != measuredTerm) {
