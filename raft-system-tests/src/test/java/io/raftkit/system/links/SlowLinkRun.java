@@ -1,5 +1,7 @@
 package io.raftkit.system.links;
 
+import static io.raftkit.system.links.LinkChecks.SECOND;
+
 import io.raftkit.RaftNode;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
@@ -9,6 +11,7 @@ import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.spi.StateMachine;
+import io.raftkit.system.links.RecoveryPhase.Disturbance;
 import io.raftkit.system.swarm.ClusterWorld;
 import io.raftkit.system.swarm.Group;
 import io.raftkit.system.swarm.TcpLinks;
@@ -28,31 +31,27 @@ import io.raftkit.testkit.simulation.run.Pace;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Standalone nodes (even seeds) or hosts (odd seeds) on slow {@link TcpLinks}, in four phases:
+ * Standalone nodes (even seeds) or hosts (odd seeds) on slow {@link TcpLinks}, in five phases:
  *
  * <ol>
  *   <li>Clients use up to 60 % of a link, evenly or in bursts.
  *   <li>They go on while a disk stalls for 1.5 election timeouts.
- *   <li>They write twice as much as a link carries. Only in this phase may writes fail.
+ *   <li>They write twice as much as a link carries. Unlike in phases 1, 2 and 4, writes may fail.
  *   <li>A machine that was down catches up, by the log or by snapshots.
+ *   <li>A busy session recovers from a disturbance: see {@link RecoveryPhase}.
  * </ol>
  *
- * In each phase, no leader may change, the lag must end, and the links must carry little but useful bytes.
+ * No leader may change unless it is told to. In the first four phases, the lag must end, and the links must carry
+ * little but useful bytes.
  */
 final class SlowLinkRun {
-    private static final long SECOND = 1_000_000_000;
     private static final double MAX_CARRIED_PER_USEFUL_BYTE = 1.2;
-
-    /** Three times as long as a link needs for the largest backlog. */
-    private static final long MAX_LAG_NANOS = 60 * SECOND;
 
     /**
      * Everything that a seed decides in advance.
@@ -122,15 +121,18 @@ final class SlowLinkRun {
     private final SplittableRandom random;
     private final Plan plan;
     private final World world;
-    private final Map<Group, Long> terms = new HashMap<>();
+    private final LinkChecks checks;
+    private final Disturbance disturbance;
     private Traffic traffic = new Traffic();
-    private String phase = "start";
     private int unanswered;
 
     SlowLinkRun(long seed) {
         random = new SplittableRandom(seed);
         plan = Plan.draw(random, seed % 2 != 0);
         world = start(seed);
+        checks = new LinkChecks(world, plan.toString());
+        List<Disturbance> disturbances = List.of(Disturbance.values());
+        disturbance = disturbances.get(Math.floorMod(seed, disturbances.size()));
         TcpLinks links = new TcpLinks(world.machines().time(), plan.bytesPerSecond(), plan.latencyNanos());
         world.machines().network().carryBy((from, to, envelope, arrival) -> {
             traffic.count(to, envelope);
@@ -169,7 +171,7 @@ final class SlowLinkRun {
     void run() {
         awaitEndOfLag();
         world.groups().forEach(this::switchOffBalancing);
-        pass(SECOND);
+        checks.pass(SECOND);
         check("load", () -> write(plan.load(), 12));
         check("disk stall", () -> {
             long now = world.machines().time().now();
@@ -182,11 +184,15 @@ final class SlowLinkRun {
             world.start(absent);
             write(plan.load() / 2, 6);
         });
+        // The links are idle, and become no shorter, so no message overtakes another.
+        TcpLinks longLinks = new TcpLinks(world.machines().time(), plan.bytesPerSecond(), RecoveryPhase.LATENCY_NANOS);
+        world.machines().network().carryBy(longLinks);
+        new RecoveryPhase(world, checks, plan.bytesPerSecond(), random).run(disturbance);
     }
 
     /** Hosts move leaders to balance them, unless members have priorities. Equal ones move no leader. */
     private void switchOffBalancing(Group group) {
-        var unused = leader(group).administration().changeMembers(members -> {
+        var unused = checks.leader(group).administration().changeMembers(members -> {
             Configuration changed = members;
             for (Member member : members.members()) {
                 changed = changed.with(member.withPriority(1));
@@ -196,10 +202,10 @@ final class SlowLinkRun {
     }
 
     private NodeId fallBehind() {
-        phase = "absence";
+        checks.begin("absence");
         NodeId absent = anyOf(world.machines().all()).id();
         world.machines().crash(absent);
-        pass(3 * SECOND);
+        checks.pass(3 * SECOND);
         awaitEndOfLag();
         write(plan.load(), 6);
         awaitEndOfLag();
@@ -207,7 +213,7 @@ final class SlowLinkRun {
             world.groups().stream().flatMap(SlowLinkRun::nodes).forEach(node -> {
                 var unused = node.snapshot();
             });
-            await(
+            checks.await(
                     "no snapshot is taken",
                     group -> nodes(group).allMatch(node -> node.status().snapshotIndex() > 0));
         }
@@ -215,15 +221,15 @@ final class SlowLinkRun {
     }
 
     private void check(String name, Runnable action) {
-        phase = name;
+        checks.begin(name);
         traffic = new Traffic();
-        world.groups().forEach(group -> terms.put(group, leader(group).status().term()));
+        world.groups().forEach(checks::pinLeader);
         action.run();
         awaitEndOfLag();
-        terms.clear();
+        world.groups().forEach(checks::unpinLeader);
         double ratio = traffic.carriedPerUsefulByte();
         if (ratio > MAX_CARRIED_PER_USEFUL_BYTE) {
-            throw failure(world.groups().get(0), "No Copies", ratio + " bytes were carried per useful byte");
+            throw checks.failure(world.groups().get(0), "No Copies", ratio + " bytes were carried per useful byte");
         }
     }
 
@@ -234,7 +240,7 @@ final class SlowLinkRun {
             for (; dueBytes >= plan.commandBytes(); dueBytes -= plan.commandBytes()) {
                 propose(anyOf(world.groups()), load > 1);
             }
-            pass(plan.burstNanos());
+            checks.pass(plan.burstNanos());
         }
     }
 
@@ -244,58 +250,26 @@ final class SlowLinkRun {
                         .filter(each ->
                                 !each.status().isLeader() && each.status().leader() != null)
                         .toList())
-                : leader(group);
+                : checks.leader(group);
         unanswered++;
         group.propose(node.id(), Bytes.wrap(new byte[plan.commandBytes()]), request -> {
             unanswered--;
             group.expect(
                     mayFail || request.outcome() == ClientRequest.Outcome.OK,
                     "No Failed Write",
-                    () -> describe("a write at " + node.id() + " failed with " + request.failure()));
-        });
-    }
-
-    private void pass(long nanos) {
-        world.run(nanos, () -> {
-            requireSameLeaders();
-            return false;
+                    () -> checks.describe("a write at " + node.id() + " failed with " + request.failure()));
         });
     }
 
     private void awaitEndOfLag() {
-        await(
+        checks.await(
                 "the lag does not end",
                 group -> unanswered == 0
                         && group.leader().isPresent()
                         && nodes(group)
                                 .allMatch(node -> node.status().lastApplied()
-                                                == leader(group).status().lastIndex()
+                                                == checks.leader(group).status().lastIndex()
                                         && node.health().cause() == NodeHealth.Cause.NONE));
-    }
-
-    private void await(String otherwise, Predicate<Group> condition) {
-        for (Group group : world.groups()) {
-            boolean holds = world.run(MAX_LAG_NANOS, () -> {
-                requireSameLeaders();
-                return condition.test(group);
-            });
-            if (!holds) {
-                throw failure(group, "Lag Ends", otherwise);
-            }
-        }
-    }
-
-    private void requireSameLeaders() {
-        for (Group group : world.groups()) {
-            Long term = terms.get(group);
-            if (term != null && leader(group).status().term() != term) {
-                throw failure(group, "Stable Leader", "the leader of term " + term + " was replaced");
-            }
-        }
-    }
-
-    private RaftNode leader(Group group) {
-        return group.leader().orElseThrow(() -> failure(group, "Stable Leader", "there is no leader"));
     }
 
     private static Stream<RaftNode> nodes(Group group) {
@@ -304,13 +278,5 @@ final class SlowLinkRun {
 
     private <T> T anyOf(List<T> choices) {
         return choices.get(random.nextInt(choices.size()));
-    }
-
-    private AssertionError failure(Group group, String property, String finding) {
-        return group.failure(property, describe(finding));
-    }
-
-    private String describe(String finding) {
-        return phase + ": " + finding + "; " + plan;
     }
 }

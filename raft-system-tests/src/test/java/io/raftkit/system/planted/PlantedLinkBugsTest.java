@@ -13,7 +13,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Tag("planted") // runs in a JVM of its own
 @Tag("full")
 class PlantedLinkBugsTest {
-    private final PlantedBugs bugs = new PlantedBugs(PlantedBugs.LINKS, SlowLinkSeedRunner.class, 6, 200);
+    private final PlantedBugs bugs = new PlantedBugs(PlantedBugs.LINKS, SlowLinkSeedRunner.class, 8, 200);
 
     @TestFactory
     @Execution(ExecutionMode.CONCURRENT)

@@ -21,8 +21,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A cluster of standalone nodes, which is its own only group. */
@@ -146,6 +148,15 @@ public final class ClusterWorld implements World, Group, Observer {
     @Override
     public void propose(NodeId server, Bytes command, Consumer<ClientRequest> whenDone) {
         cluster.propose(cluster.node(server), command, whenDone);
+    }
+
+    @Override
+    public void propose(
+            NodeId server,
+            Bytes command,
+            Function<Bytes, CompletableFuture<Bytes>> session,
+            Consumer<ClientRequest> whenDone) {
+        cluster.propose(cluster.node(server), server, command, session, whenDone);
     }
 
     @Override

@@ -16,7 +16,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** One Raft group of a {@link World}. */
@@ -51,6 +53,13 @@ public interface Group {
 
     /** Sends a command to a running node. The oracles check its outcome. */
     void propose(NodeId server, Bytes command, Consumer<ClientRequest> whenDone);
+
+    /** Sends a command through a session on a running node. The oracles check its outcome. */
+    void propose(
+            NodeId server,
+            Bytes command,
+            Function<Bytes, CompletableFuture<Bytes>> session,
+            Consumer<ClientRequest> whenDone);
 
     /** Sends a linearizable query to a running node. The oracles check its answer. */
     void query(NodeId server, Consumer<ClientRequest> whenDone);

@@ -24,8 +24,10 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** The simulated hosts as a {@link World}. It is in their package because it needs their internals. */
 public final class HostWorld implements World {
@@ -210,6 +212,15 @@ public final class HostWorld implements World {
         public void propose(NodeId server, Bytes command, Consumer<ClientRequest> whenDone) {
             ReplicaNode node = group.node(server).orElseThrow();
             node.propose(command, node.raft()::propose, whenDone);
+        }
+
+        @Override
+        public void propose(
+                NodeId server,
+                Bytes command,
+                Function<Bytes, CompletableFuture<Bytes>> session,
+                Consumer<ClientRequest> whenDone) {
+            group.node(server).orElseThrow().propose(command, session, whenDone);
         }
 
         @Override
