@@ -260,12 +260,12 @@ final class CommitBacklog {
     }
 
     /** Forgets the backlog, because the leader has changed. */
-    synchronized void restart(boolean isLeaderNow) {
+    synchronized void restart(boolean isLeaderNow, int followers) {
         isLeader = isLeaderNow;
         batches.clear();
         awaited.clear();
         bytes = 0;
-        pace.restart(isLeaderNow, clock.nanoTime());
+        pace.restart(isLeaderNow, followers, clock.nanoTime());
         recount();
     }
 

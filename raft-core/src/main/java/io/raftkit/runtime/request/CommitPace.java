@@ -42,6 +42,7 @@ final class CommitPace {
 
     private final long timeoutNanos;
     private boolean isLeader;
+    private long guessBytes = GUESS_BYTES;
 
     /** The latency without a backlog: the lowest since a command was alone. */
     private long baseNanos;
@@ -119,7 +120,7 @@ final class CommitPace {
         rate = sample.bytes() / nanos;
         double gain = Math.min(MAX_GAIN, allowedNanos() / nanos);
         // The leader's state machine delays a follower's commands too, so a follower is generous until it refuses.
-        long least = isSaturated && (isLeader || isRefusing) ? 0 : guessBytes();
+        long least = isSaturated && (isLeader || isRefusing) ? 0 : guessBytes;
         limits = new Limits(
                 Math.max(least, (long) (gain * sample.bytes())),
                 Math.max(least, (long) (gain * sample.ownBytes())),
@@ -132,11 +133,6 @@ final class CommitPace {
      */
     private long nextSyncNanos(long gap) {
         return gap > 3 * timeoutNanos / 20 ? 0 : Math.max(syncNanos, Math.min(gap, syncNanos + gap / 4));
-    }
-
-    /** The guesses of all followers add up at the leader. */
-    private long guessBytes() {
-        return isLeader ? GUESS_BYTES : GUESS_BYTES / 2;
     }
 
     private long unloadedNanos() {
@@ -153,9 +149,10 @@ final class CommitPace {
     }
 
     /** Forgets the rate, because the leader has changed. */
-    void restart(boolean isLeaderNow, long now) {
+    void restart(boolean isLeaderNow, int followers, long now) {
         isLeader = isLeaderNow;
-        limits = new Limits(guessBytes(), guessBytes(), 0);
+        guessBytes = isLeader || followers <= 2 ? GUESS_BYTES : GUESS_BYTES / 2; // theirs add up at the leader
+        limits = new Limits(guessBytes, guessBytes, 0);
         lastingLatency = 0;
         lastLatency = 0;
         saturatedUntil = now;

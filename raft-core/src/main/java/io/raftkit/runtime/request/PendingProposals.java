@@ -430,7 +430,7 @@ public final class PendingProposals {
 
     /** Fails the proposals that were forwarded to the previous leader, which may never answer. */
     public void leaderChanged(boolean isLeader) {
-        commits.restart(isLeader);
+        commits.restart(isLeader, peers.members().size());
         shedder.advanceSoon();
         List<RequestId> unanswered = requests.removeForwarded();
         if (!unanswered.isEmpty()) {
