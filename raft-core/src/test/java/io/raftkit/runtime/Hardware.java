@@ -3,11 +3,11 @@ package io.raftkit.runtime;
 import io.raftkit.codec.EncodedMessage;
 import io.raftkit.codec.MessageCodec;
 import io.raftkit.fixtures.VirtualLoop;
-import io.raftkit.spi.Envelope;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.LogEntry;
-import io.raftkit.spi.LogWrite;
 import io.raftkit.model.NodeId;
+import io.raftkit.spi.Envelope;
+import io.raftkit.spi.LogWrite;
 import io.raftkit.spi.Transport;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -100,9 +100,8 @@ final class Hardware {
         EncodedMessage message = MessageCodec.encode(envelope);
         long now = loop.nanoTime();
         // One more nanosecond keeps the order of the timers.
-        long sentAt = Math.max(now, freeAt.getOrDefault(List.of(from, to), now))
-                + message.sizeBytes() * linkNanosPerByte
-                + 1;
+        long sentAt =
+                Math.max(now, freeAt.getOrDefault(List.of(from, to), now)) + message.sizeBytes() * linkNanosPerByte + 1;
         freeAt.put(List.of(from, to), sentAt);
         boolean overtakes = message.isUrgent() && !envelope.group().equals(GroupId.DEFAULT);
         return oneWay.toNanos() + (overtakes ? 0 : sentAt - now);

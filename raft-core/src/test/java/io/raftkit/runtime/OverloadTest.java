@@ -48,17 +48,22 @@ class OverloadTest {
     private void start(RaftConfig config) {
         for (String id : List.of("n1", "n2", "n3")) {
             disks.put(id, hardware.disk());
-            nodes.add(cluster.start(id, node -> node.members("n1=a", "n2=b", "n3=c")
-                    .config(config)
-                    .log(disks.get(id))
-                    .transport(hardware.slow(id, cluster.network.transport(VirtualCluster.endpoint(id).id())))
-                    .stateMachine(new Echo() {
-                        @Override
-                        public Bytes apply(ApplyContext context, Bytes command) {
-                            applied += id.equals("n1") ? 1 : 0;
-                            return Bytes.EMPTY;
-                        }
-                    })));
+            nodes.add(cluster.start(
+                    id,
+                    node -> node.members("n1=a", "n2=b", "n3=c")
+                            .config(config)
+                            .log(disks.get(id))
+                            .transport(hardware.slow(
+                                    id,
+                                    cluster.network.transport(
+                                            VirtualCluster.endpoint(id).id())))
+                            .stateMachine(new Echo() {
+                                @Override
+                                public Bytes apply(ApplyContext context, Bytes command) {
+                                    applied += id.equals("n1") ? 1 : 0;
+                                    return Bytes.EMPTY;
+                                }
+                            })));
         }
         callers.pass(6);
         nodes.sort((a, b) -> Boolean.compare(b.status().isLeader(), a.status().isLeader()));
@@ -76,7 +81,9 @@ class OverloadTest {
     }
 
     private List<Session> open(int count, RaftNode node) {
-        return Stream.generate(() -> cluster.get(Session.open(node))).limit(count).toList();
+        return Stream.generate(() -> cluster.get(Session.open(node)))
+                .limit(count)
+                .toList();
     }
 
     private IntFunction<CompletableFuture<?>> sender(String kind, Bytes command) {
@@ -253,7 +260,10 @@ class OverloadTest {
 
     @Test
     void forwardedCommandsThatWaitAtTheLeaderAreBoundedInBytes() {
-        start(RaftConfig.builder().maxPendingBytes(2 << 20).maxCommandBytes(1 << 20).build());
+        start(RaftConfig.builder()
+                .maxPendingBytes(2 << 20)
+                .maxCommandBytes(1 << 20)
+                .build());
         disks.values().forEach(disk -> disk.sync = Duration.ofMillis(900));
         IntStream.range(0, 80).forEach(i -> callers.record(nodes.get(0).propose(COMMAND))); // fills the log
 
@@ -270,7 +280,8 @@ class OverloadTest {
         Session session = open(1, nodes.get(1)).get(0);
         callers.offer(1000, 1, any -> session.propose(SMALL));
 
-        var unused = nodes.get(0).administration().transferLeadership(nodes.get(2).id());
+        var unused =
+                nodes.get(0).administration().transferLeadership(nodes.get(2).id());
         callers.offer(1000, 2, any -> session.propose(SMALL));
         long before = nodes.get(2).status().lastIndex();
         double served = callers.offer(1000, 1, any -> session.propose(SMALL));

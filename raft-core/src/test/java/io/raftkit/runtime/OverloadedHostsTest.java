@@ -39,10 +39,13 @@ class OverloadedHostsTest {
         }
         IntStream.range(0, groups).forEach(group -> hosts.create("g" + group, IDS));
         callers.pass(5);
-        List<RaftNode> leaders = IntStream.range(0, groups).mapToObj(group -> hosts.node("n1", "g" + group)).toList();
+        List<RaftNode> leaders = IntStream.range(0, groups)
+                .mapToObj(group -> hosts.node("n1", "g" + group))
+                .toList();
         for (RaftNode node : leaders) {
             var unused = node.administration()
-                    .changeMembers(all -> all.with(all.member(node.id()).orElseThrow().withPriority(1)));
+                    .changeMembers(
+                            all -> all.with(all.member(node.id()).orElseThrow().withPriority(1)));
         }
         callers.pass(10);
         assertThat(leaders).allMatch(node -> node.status().isLeader());
@@ -63,7 +66,8 @@ class OverloadedHostsTest {
         callers.offer(25, 5, any -> leaders.get(any % groups).propose(COMMAND));
         callers.offer(250, 15, any -> leaders.get(any % groups).propose(COMMAND));
 
-        assertThat(callers.offer(250, 15, any -> leaders.get(any % groups).propose(COMMAND))).isGreaterThan(40);
+        assertThat(callers.offer(250, 15, any -> leaders.get(any % groups).propose(COMMAND)))
+                .isGreaterThan(40);
         assertThat(callers.lostLocks).isEmpty();
         assertThat(leaders).map(node -> node.status().term()).isEqualTo(terms);
     }

@@ -37,7 +37,8 @@ final class CommitBacklog {
      * @param settledBefore {@link SharedPipeline#settledBytes} at {@code addedAt}
      * @param bytesAhead the bytes of this group that were on the way then
      */
-    private record Batch(long key, long bytes, long addedAt, long sendNanos, long settledBefore, long bytesAhead, boolean isAlone) {}
+    private record Batch(
+            long key, long bytes, long addedAt, long sendNanos, long settledBefore, long bytesAhead, boolean isAlone) {}
 
     final CommitPace pace;
 
@@ -251,7 +252,8 @@ final class CommitBacklog {
         long settled = pipeline.settled(size, now) - last.settledBefore();
         long own = last.bytesAhead() + last.bytes();
         pace.measure(
-                new CommitPace.Sample(now - last.addedAt(), longest, last.isAlone(), settled, own, last.sendNanos(), gap),
+                new CommitPace.Sample(
+                        now - last.addedAt(), longest, last.isAlone(), settled, own, last.sendNanos(), gap),
                 pipeline.isRefusing(now),
                 now);
         lastSettledAddedAt = last.addedAt();

@@ -29,7 +29,8 @@ final class CommitPace {
      * @param sendNanos the time in which those bytes had been admitted
      * @param gap for how long no command was settled before
      */
-    record Sample(long latency, long longestLatency, boolean isAlone, long bytes, long ownBytes, long sendNanos, long gap) {}
+    record Sample(
+            long latency, long longestLatency, boolean isAlone, long bytes, long ownBytes, long sendNanos, long gap) {}
 
     /**
      * The bytes that may be on the way. A standalone node is a host with one group.
