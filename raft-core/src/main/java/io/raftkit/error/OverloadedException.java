@@ -25,8 +25,8 @@ public final class OverloadedException extends RaftException {
      *
      * <p>A node estimates how long its backlog will take. It refuses new queries if the queued ones need more than
      * three quarters of {@code requestTimeout}, and new commands if the queued ones need more than half. For links
-     * and disks, commands wait as long as they can still be answered within {@code requestTimeout}. Once one cannot, the
-     * node refuses the excess at once, until the overload has ended.
+     * and disks, commands wait as long as they can still be answered within {@code requestTimeout}. Once one cannot,
+     * the node refuses the excess at once, until the overload has ended.
      *
      * <p>Session renewals are exempt from this limit, but they also wait behind the backlog. If they are delayed for
      * more than half the session timeout, even by a single slow query, the session's owner can lose its locks.

@@ -5,7 +5,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the commands that all groups of a host have on the way to a commit, over the same links and disk. Thread-safe. */
+/**
+ * Counts the commands that all groups of a host have on the way to a commit, over the same links and disk. Thread-safe.
+ */
 public final class SharedPipeline {
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicInteger busyGroups = new AtomicInteger();

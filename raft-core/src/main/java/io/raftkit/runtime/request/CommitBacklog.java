@@ -125,8 +125,8 @@ final class CommitBacklog {
 
     /**
      * The other groups of a host must not starve this one, so it may use its share of the limit even if they have taken
-     * the rest. That is at least one command, which is too much if there are many groups: they then take turns, as their
-     * measurements expire.
+     * the rest. That is at least one command, which is too much if there are many groups: they then take turns, as
+     * their measurements expire.
      */
     private boolean isWithin(CommitPace.Limits limits) {
         long own = bytes + inbox.proposalBytes();

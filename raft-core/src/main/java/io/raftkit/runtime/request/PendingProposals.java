@@ -206,7 +206,9 @@ public final class PendingProposals {
         return answer;
     }
 
-    /** Proposes to end the listed sessions, except those that are only silent because their requests are queued here. */
+    /**
+     * Proposes to end the listed sessions, except those that are only silent because their requests are queued here.
+     */
     public void expire(SessionRequest.Expire request) {
         List<SessionRequest.Silent> silent = request.sessions().stream()
                 .filter(each -> !shedder.hasRequestOf(each.session()))

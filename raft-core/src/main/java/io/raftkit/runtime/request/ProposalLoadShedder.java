@@ -118,8 +118,8 @@ final class ProposalLoadShedder {
     }
 
     /**
-     * Whether a session's request passes the queue: if it has no command, or is the session's first small one in a tick.
-     * It never passes the session's own commands, which the session would then take for lost.
+     * Whether a session's request passes the queue: if it has no command, or is the session's first small one in a
+     * tick. It never passes the session's own commands, which the session would then take for lost.
      */
     private synchronized boolean passes(Proposal request) {
         long session = ProposalQueue.sessionOf(request);
@@ -166,8 +166,8 @@ final class ProposalLoadShedder {
     }
 
     /**
-     * A command waits for links and disks as long as it can still be answered in time. For the state machine, it waits a
-     * tick, and until the backlog is three ticks old: a session accumulates commands until one is refused.
+     * A command waits for links and disks as long as it can still be answered in time. For the state machine, it waits
+     * a tick, and until the backlog is three ticks old: a session accumulates commands until one is refused.
      */
     private long nanosUntilOverdue(long now) {
         long waited = waiting.longestWait(now);

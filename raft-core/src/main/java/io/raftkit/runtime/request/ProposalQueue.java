@@ -29,7 +29,9 @@ final class ProposalQueue {
     private final NodeId self;
     private final long maxBytes;
 
-    /** By how much a proposal may be younger than one that it overtakes. Without a limit, a burst would end too late. */
+    /**
+     * By how much a proposal may be younger than one that it overtakes. Without a limit, a burst would end too late.
+     */
     private final long maxLeadNanos;
 
     /** The forwarded proposals. {@link PendingRequests} counts those of this node's clients. */

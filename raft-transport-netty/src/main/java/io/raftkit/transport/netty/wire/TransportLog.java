@@ -39,7 +39,9 @@ public final class TransportLog implements RiskSource {
 
     private record Reported(Risk risk, long at, long validNanos) {}
 
-    /** The reason and time of the last warning; or no reason, and the time when {@link #warnIfLasting} began to wait. */
+    /**
+     * The reason and time of the last warning; or no reason, and the time when {@link #warnIfLasting} began to wait.
+     */
     private record Problem(@Nullable String reason, long at) {}
 
     /** The problems by subject. */
