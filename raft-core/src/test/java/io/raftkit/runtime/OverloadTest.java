@@ -9,6 +9,7 @@ import io.raftkit.fixtures.Echo;
 import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.RaftConfig;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +42,9 @@ class OverloadTest {
     private long term;
     private int applied;
 
+    /** Among the commands that begin with the time of their proposal. */
+    private long longestMillisToLog;
+
     private void start() {
         start(RaftConfig.DEFAULTS);
     }
@@ -61,6 +65,10 @@ class OverloadTest {
                                 @Override
                                 public Bytes apply(ApplyContext context, Bytes command) {
                                     applied += id.equals("n1") ? 1 : 0;
+                                    if (command.length() > Long.BYTES && command.longAt(0) > 0) {
+                                        longestMillisToLog =
+                                                Math.max(longestMillisToLog, context.timestamp() - command.longAt(0));
+                                    }
                                     return Bytes.EMPTY;
                                 }
                             })));
@@ -142,13 +150,19 @@ class OverloadTest {
     }
 
     @Test
-    void forwardedCommandsAreRarelyAppliedAfterTheirCallersHaveGivenUp() {
+    void forwardedCommandsDoNotEnterTheLogAfterTheirCallersHaveGivenUp() {
         startWithSlow("link");
 
-        callers.offer(250, 30, sender("all", COMMAND));
+        callers.offer(250, 30, any -> {
+            byte[] command = new byte[COMMAND.length()];
+            ByteBuffer.wrap(command).putLong(cluster.loop.currentTimeMillis());
+            return nodes.get(any % 3).propose(Bytes.wrap(command));
+        });
         callers.pass(20);
 
-        assertThat(applied).isGreaterThan(1400).isLessThan(callers.successes + 25);
+        assertThat(applied).isGreaterThan(1400);
+        assertThat(longestMillisToLog)
+                .isBetween(5_000L, RaftConfig.DEFAULTS.requestTimeout().toMillis());
     }
 
     @ParameterizedTest
