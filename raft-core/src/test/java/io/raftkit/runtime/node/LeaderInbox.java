@@ -16,7 +16,7 @@ import java.util.List;
 
 /** The inbox of a leader whose raft loop a test runs by hand, and the inputs that this loop has taken. */
 public final class LeaderInbox {
-    private static final NodeSettings SETTINGS = SingleNode.settings();
+    public static final NodeSettings SETTINGS = SingleNode.settings();
     private static final Transport TRANSPORT = new MemoryNetwork().transport(SETTINGS.self());
 
     public final ManualLoop raft = new ManualLoop();

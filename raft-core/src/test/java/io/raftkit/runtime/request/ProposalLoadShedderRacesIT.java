@@ -6,7 +6,6 @@ import io.raftkit.fixtures.ManualLoop;
 import io.raftkit.fixtures.Races;
 import io.raftkit.model.Proposal;
 import io.raftkit.runtime.node.LeaderInbox;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -37,7 +36,13 @@ class ProposalLoadShedderRacesIT {
         private final List<Proposal> offered = new ArrayList<>();
         private final Queue<Proposal> refused = new ConcurrentLinkedQueue<>();
         private final ProposalLoadShedder gate = new ProposalLoadShedder(
-                Duration.ofSeconds(10), apply, node.inbox, node.availability, node.lifecycle, refused::add);
+                LeaderInbox.SETTINGS,
+                apply,
+                node.inbox,
+                new CommitBacklog(LeaderInbox.SETTINGS, node.inbox, apply),
+                node.availability,
+                node.lifecycle,
+                (proposal, reason) -> refused.add(proposal));
         private boolean hasRoom;
 
         public Subject() {
