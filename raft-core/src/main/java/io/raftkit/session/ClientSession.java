@@ -329,7 +329,7 @@ public final class ClientSession {
     }
 
     private synchronized @Nullable Attempt takeUnsent() {
-        if (window.isThrottled()) {
+        if (window.isOverloaded && window.isNarrowed()) {
             window.withdrawIfLate(link.nanoTime() + Math.min(roundTripNanos, promptNanos()));
         }
         Command next = window.takeUnsent();
@@ -408,6 +408,8 @@ public final class ClientSession {
         roundTripNanos = link.nanoTime() - answered.sentAt.nanos();
         if (roundTripNanos < promptNanos()) {
             window.widen(answered.command, link.maxPendingBytes());
+        } else if (!window.isEmpty()) {
+            window.isOverloaded = true;
         }
         if (window.hasSendable() && !window.isSending()) {
             link.schedule(Duration.ZERO, this::sendAll);

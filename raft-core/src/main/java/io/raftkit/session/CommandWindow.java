@@ -57,7 +57,7 @@ final class CommandWindow {
     /** How many pending commands were sent as a Skip, which takes no room at the leader or in the send window. */
     private int skips;
 
-    /** Whether the last attempt that certainly failed was refused by an overloaded leader. */
+    /** Whether the window is narrow because the leader refuses commands or answers late, not because it is missing. */
     boolean isOverloaded;
 
     private long addedBytes;
@@ -212,12 +212,8 @@ final class CommandWindow {
         reachBytes = MIN_REACH_BYTES;
     }
 
-    boolean isThrottled() {
-        return reachCommands < MAX_PENDING;
-    }
-
     boolean isNarrowed() {
-        return reachBytes != UNLIMITED || isThrottled();
+        return reachBytes != UNLIMITED || reachCommands < MAX_PENDING;
     }
 
     /** Grows the send window by a command that was answered promptly, so that it doubles with each round trip. */

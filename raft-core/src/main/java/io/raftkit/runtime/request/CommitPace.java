@@ -51,6 +51,7 @@ final class CommitPace {
     /** Stands in for {@link #baseNanos} if syncs become slow while no command is ever alone. */
     private long syncNanos;
 
+    private long throttledUntil;
     private volatile long lastLatency;
     private volatile Limits limits = new Limits(GUESS_BYTES, GUESS_BYTES, 0);
 
@@ -68,6 +69,7 @@ final class CommitPace {
     CommitPace(Duration requestTimeout, long now) {
         this.timeoutNanos = requestTimeout.toNanos();
         this.saturatedUntil = now;
+        this.throttledUntil = now;
     }
 
     Limits limits() {
@@ -111,7 +113,7 @@ final class CommitPace {
         }
         boolean isSaturated = isSaturated(now);
         baseNanos = sample.isAlone() ? latency : Math.min(baseNanos, latency);
-        syncNanos = Math.min(latency, nextSyncNanos(sample.gap()));
+        syncNanos = Math.min(latency, nextSyncNanos(sample.gap(), isRefusing, now));
         lastingLatency = isSaturated ? Math.min(latency, lastLatency) : 0;
         exceedsAllowed = lastingLatency > allowedNanos();
         lastLatency = latency;
@@ -130,10 +132,18 @@ final class CommitPace {
 
     /**
      * Approaches the time between two commits. On a throttled disk, that time grows with the limit, and a sync of 3 s
-     * would cause an election. So the estimate grows slowly, and begins again after a gap of 1.5 s.
+     * would cause an election. So the estimate grows slowly, and begins again after a gap of 1.5 s: at once, or
+     * after 30 s if the node refuses commands.
      */
-    private long nextSyncNanos(long gap) {
-        return gap > 3 * timeoutNanos / 20 ? 0 : Math.max(syncNanos, Math.min(gap, syncNanos + gap / 4));
+    private long nextSyncNanos(long gap, boolean isRefusing, long now) {
+        boolean isTooLong = gap > 3 * timeoutNanos / 20;
+        if (isTooLong && isRefusing) {
+            throttledUntil = now + 3 * timeoutNanos;
+        }
+        if (isTooLong || (isRefusing && now - throttledUntil < 0)) {
+            return 0;
+        }
+        return Math.max(syncNanos, Math.min(gap, syncNanos + gap / 4));
     }
 
     private long unloadedNanos() {
