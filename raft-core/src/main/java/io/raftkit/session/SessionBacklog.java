@@ -32,6 +32,7 @@ final class SessionBacklog {
     private @Nullable Round current;
 
     private boolean awaitsCommits;
+    private long leaderRefusedAt;
 
     /** The longest wait that was too short since the refusals began; 0 if there are none. */
     private long refusedWaitNanos;
@@ -60,6 +61,7 @@ final class SessionBacklog {
     /** Records that the leader has refused a command because of its backlog. */
     void refused(OverloadedException refusal) {
         awaitsCommits = String.valueOf(refusal.getMessage()).contains(SessionRequest.UNCOMMITTED);
+        leaderRefusedAt = link.nanoTime();
     }
 
     /** Whether the commands wait for links or disks, and not for the state machine. */
@@ -78,7 +80,8 @@ final class SessionBacklog {
         long nanosPerCommand = measured / (window.oldest() - previous.firstSequence + 1);
         if (!window.isAtSendLimit()) { // one of many sessions, whose share is less than the smallest send window
             long allowed = Math.max(maxWaitNanos / 4, maxWaitNanos - timeout / 4 * 3); // short, for a quick recovery
-            return measured < timeout / 10 || nanosPerCommand <= allowed / window.size();
+            boolean hasEnded = now - leaderRefusedAt >= timeout;
+            return hasEnded || measured < timeout / 10 || nanosPerCommand <= allowed / window.size();
         }
         long wait = awaitsCommits ? maxWaitNanos : Math.min(maxWaitNanos, timeout + timeout / 2);
         if (now - refusedAt >= timeout / 5) {

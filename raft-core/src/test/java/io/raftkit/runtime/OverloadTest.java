@@ -182,6 +182,23 @@ class OverloadTest {
     }
 
     @Test
+    void aStallLongAfterAnOverloadFailsNoCommandOfABusySession() {
+        startWithSlow("link");
+        hardware.oneWay = Duration.ofMillis(50); // so that the session always has pending commands
+        Session session = open(1, nodes.get(0)).get(0);
+        IntStream.range(0, 700).forEach(i -> callers.record(session.propose(COMMAND)));
+        callers.offer(200, 30, any -> session.propose(SMALL));
+        assertThat(callers.failures).isEmpty();
+
+        disks.values().forEach(disk -> disk.sync = Duration.ofMillis(1500));
+        cluster.loop.schedule(100_000_000, () -> disks.values().forEach(disk -> disk.sync = Duration.ofMillis(2)));
+        double served = callers.offer(200, 5, any -> session.propose(SMALL, Duration.ofSeconds(5)));
+
+        assertThat(callers.failures).isEmpty();
+        assertThat(served).isGreaterThan(170);
+    }
+
+    @Test
     void aLeaderWhoseSyncsAloneStaySlowHandsOver() {
         start();
         disks.forEach((id, disk) -> disk.sync = id.equals(cluster.leaderId()) ? Duration.ofMillis(1200) : disk.sync);

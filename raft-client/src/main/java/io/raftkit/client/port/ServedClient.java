@@ -18,6 +18,7 @@ import io.raftkit.client.protocol.Frame.Kind;
 import io.raftkit.client.protocol.Limits;
 import io.raftkit.client.protocol.ReadActivityHandler;
 import io.raftkit.error.NotLeaderException;
+import io.raftkit.error.OutcomeUnknownException;
 import io.raftkit.error.OverloadedException;
 import io.raftkit.error.RaftException;
 import io.raftkit.error.ResultTooLongException;
@@ -414,7 +415,7 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
 
     /**
      * Writes a reply that needs a buffer of its own, or a failure if there is no memory for that. The client does not
-     * retry, because each failed allocation costs the server a full garbage collection.
+     * retry a query, because each failed allocation costs the server a full garbage collection.
      */
     private void appendLarge(Reply reply) {
         Frame frame = reply.frame();
@@ -427,11 +428,16 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
             log.warnOnce("no direct memory for an answer", DirectMemory.ADVICE);
             String reason = server.id() + " has no direct memory for an answer of "
                     + frame.body().length() + " bytes: " + DirectMemory.ADVICE;
-            RaftException failure = reply.request() == Kind.COMMAND
-                    ? new ResultTooLongException(reason, frame.value())
-                    : new OverloadedException(reason, true);
+            RaftException failure =
+                    reply.request() == Kind.COMMAND ? lostResult(frame, reason) : new OverloadedException(reason, true);
             appendReplies(reply.group(), List.of(Failure.encode(frame.number(), failure)));
         }
+    }
+
+    /** A session asks again after an unknown outcome, and so gets a result that fits once others were sent. */
+    private static RaftException lostResult(Frame result, String reason) {
+        boolean mayFitLater = result.body().length() <= DirectMemory.limit().orElse(Long.MAX_VALUE) / 4;
+        return mayFitLater ? new OutcomeUnknownException(reason) : new ResultTooLongException(reason, result.value());
     }
 
     private void appendReplies(String name, List<Frame> frames) {

@@ -131,8 +131,10 @@ public final class DirectWriter implements Closeable {
             return;
         }
         long at = offset;
+        // Once for all pieces: a failed attempt to enlarge it takes half a second.
+        ByteBuffer stage = stage((int) (at & (blockBytes - 1)) + bytes.remaining());
         while (bytes.hasRemaining()) {
-            at += writePiece(at, bytes);
+            at += writePiece(at, bytes, stage);
         }
     }
 
@@ -159,10 +161,9 @@ public final class DirectWriter implements Closeable {
         }
     }
 
-    private int writePiece(long offset, ByteBuffer bytes) throws IOException {
+    private int writePiece(long offset, ByteBuffer bytes, ByteBuffer stage) throws IOException {
         int lead = (int) (offset & (blockBytes - 1));
         long begin = offset - lead;
-        ByteBuffer stage = stage(lead + bytes.remaining());
         int count = Math.min(bytes.remaining(), stage.capacity() - lead);
         int end = lead + count;
         int padded = (end + blockBytes - 1) & -blockBytes;
