@@ -20,6 +20,10 @@ final class TransferRestarts {
     private long index;
 
     private int restarts;
+
+    /** Whether a leader has ever offered a snapshot. A rebuild fetches one without an offer. */
+    private boolean wasOffered;
+
     private long offeredAt;
 
     TransferRestarts(NodeSettings settings) {
@@ -30,6 +34,7 @@ final class TransferRestarts {
         if (hasEnded(commitIndex, now)) {
             forget();
         }
+        wasOffered = true;
         offeredAt = now;
     }
 
@@ -44,7 +49,8 @@ final class TransferRestarts {
     }
 
     private boolean hasEnded(long commitIndex, long now) {
-        return commitIndex > index
+        return !wasOffered
+                || commitIndex > index
                 || now - offeredAt
                         >= TIMEOUTS_WITHOUT_OFFER
                                 * settings.config().electionTimeout().toNanos();
