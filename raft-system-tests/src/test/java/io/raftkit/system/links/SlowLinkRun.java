@@ -47,7 +47,7 @@ import java.util.stream.Stream;
  *   <li>A busy session recovers from a disturbance: see {@link RecoveryPhase}.
  * </ol>
  *
- * No leader may change unless it is told to. In the first four phases, the lag must end, and the links must carry
+ * Only a requested handover may move a leader. In the first four phases, the lag must end, and the links must carry
  * little but useful bytes.
  */
 final class SlowLinkRun {
