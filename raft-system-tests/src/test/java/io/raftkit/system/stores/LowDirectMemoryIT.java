@@ -1,5 +1,6 @@
 package io.raftkit.system.stores;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -166,7 +167,7 @@ class LowDirectMemoryIT {
         if (isHost && !server.host().nodes().containsKey(group)) {
             server.host().group(group).members("n1=" + arguments[1]).start();
         }
-        RaftNode node = isHost ? server.host().nodes().get(group) : server.node();
+        RaftNode node = isHost ? requireNonNull(server.host().nodes().get(group)) : server.node();
         Eventually.holds(
                 "a ready leader", () -> node.health().isReady() && node.status().isLeader());
         return node;
