@@ -4,7 +4,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of a server. Immutable; start from {@link #DEFAULTS} or {@link #builder()}.
+ * The settings of a server. Immutable; start from {@link #DEFAULTS} or {@link #builder()}. A timeout above a year
+ * counts as a year, and a heartbeat interval above a day as a day.
  *
  * @param electionTimeout how long a follower waits for its leader before it starts an election; each wait is random,
  *     between one and two times this value (§5.2); at least 3 heartbeat intervals, 10 recommended
@@ -78,11 +79,15 @@ public record RaftConfig(
                 heartbeatInterval,
                 "more than zero");
         require(
-                electionTimeout.compareTo(heartbeatInterval.multipliedBy(3)) >= 0,
+                electionTimeout.dividedBy(3).compareTo(heartbeatInterval) >= 0,
                 "electionTimeout",
                 electionTimeout,
                 "at least three times heartbeatInterval, " + heartbeatInterval);
-        require(requestTimeout.toNanos() > 0, "requestTimeout", requestTimeout, "more than zero");
+        require(requestTimeout.compareTo(Duration.ZERO) > 0, "requestTimeout", requestTimeout, "more than zero");
+        // Multiples of longer times would overflow the clock's nanoseconds.
+        heartbeatInterval = atMostDays(heartbeatInterval, 1);
+        electionTimeout = atMostDays(electionTimeout, 365);
+        requestTimeout = atMostDays(requestTimeout, 365);
         atLeast("maxCommandBytes", maxCommandBytes, 1);
         atLeast("maxBatchBytes", maxBatchBytes, SMALLEST_BATCH);
         atLeast("maxInFlightMessages", maxInFlightMessages, 1);
@@ -247,6 +252,10 @@ public record RaftConfig(
     /** A builder with the default values. */
     public static Builder builder() {
         return new Builder();
+    }
+
+    private static Duration atMostDays(Duration time, int days) {
+        return time.toDays() < days ? time : Duration.ofDays(days);
     }
 
     private static void atLeast(String name, long value, long least) {

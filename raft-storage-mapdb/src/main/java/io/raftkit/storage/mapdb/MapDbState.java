@@ -82,7 +82,7 @@ public final class MapDbState implements AutoCloseable {
 
     private MapDbState(PageStore pages, long cacheBytes) {
         this.pages = pages;
-        this.cachedNodes = Math.toIntExact(cacheBytes / CACHE_BYTES_PER_NODE);
+        this.cachedNodes = (int) Math.min(cacheBytes / CACHE_BYTES_PER_NODE, 1 << 22); // their slots are allocated now
         this.cacheBytes = cacheBytes;
         reopen(!pages.isEmpty());
         if (!pages.isEmpty() && store.records() instanceof PackedRecords packed) {
@@ -115,7 +115,8 @@ public final class MapDbState implements AutoCloseable {
                     + " Use RocksDbState.open, or choose another directory");
         }
         try {
-            return open(PageStore.open(directory, cacheBytes, cacheBytes / 2), cacheBytes);
+            long bytes = Math.min(cacheBytes, 1L << 42); // an int counts the pages
+            return open(PageStore.open(directory, bytes, bytes / 2), bytes);
         } catch (IOException e) {
             throw new StorageException("the state in " + directory + " cannot be opened: " + e.getMessage(), e);
         }

@@ -54,6 +54,18 @@ class MapDbStateTest {
     }
 
     @Test
+    void theCacheMayHaveNoLimit() throws IOException {
+        try (MapDbState state = MapDbState.open(directory, Long.MAX_VALUE)) {
+            words(state).put("first", "a");
+            assertThat(state.isCommitDue()).isFalse();
+            fill(state, 0, 1_000, "a");
+        }
+        try (MapDbState state = MapDbState.open(directory, Long.MAX_VALUE)) {
+            assertThat(words(state).get("word 999")).isEqualTo("a999");
+        }
+    }
+
+    @Test
     void changesAfterTheLastCommitAreLost() throws IOException {
         try (MapDbState state = open()) {
             fill(state, 0, 10, "a");

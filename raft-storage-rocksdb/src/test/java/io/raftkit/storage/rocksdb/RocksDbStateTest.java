@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -78,6 +79,19 @@ class RocksDbStateTest {
     }
 
     /** A table's footer begins with the type of its checksums, and ends with its format and a magic number. */
+    @Test
+    void optionsWorkAtTheEndsOfTheirRanges() throws IOException {
+        for (RocksDbOptions options : List.of(
+                new RocksDbOptions(1 << 20, 64 << 10, Duration.ofNanos(1), true),
+                new RocksDbOptions(Long.MAX_VALUE, 1 << 30, Duration.ofSeconds(Long.MAX_VALUE), true))) {
+            String value = String.valueOf(options.cacheBytes());
+            try (RocksDbState state = RocksDbState.open(directory, options)) {
+                commit(state, value).finish();
+            }
+            assertThat(contentAfterRestart()).isEqualTo(String.join("/", value, value, value));
+        }
+    }
+
     @Test
     void tablesHaveTheFormatThatAllReleasesRead() throws IOException {
         try (RocksDbState state = RocksDbState.open(directory)) {
