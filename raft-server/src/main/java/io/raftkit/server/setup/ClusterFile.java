@@ -186,7 +186,7 @@ public record ClusterFile(Path path, List<ClusterNode> nodes, Set<NodeId> withou
                 }
             }
             Object named = fields.get("id");
-            if (!ClusterNode.json(id).equals(named)) {
+            if (!ClusterNode.json(id).equals(named) && !key.equals(named)) {
                 throw problem("\"id\" must be " + Json.text(ClusterNode.json(id)) + " like its key, not "
                         + (named == null ? "missing" : Json.text(named)));
             }

@@ -45,6 +45,11 @@ class ClusterFileTest {
     }
 
     @Test
+    void idMayBeQuotedLikeItsKey() throws IOException {
+        assertThat(read("{'1': {'id': '1', 'addr': ':6001'}}")).isEqualTo(read("{'1': {'id': 1, 'addr': ':6001'}}"));
+    }
+
+    @Test
     void idThatIsNotInTheFileIsRefused() throws IOException {
         ClusterFile cluster = read("{'1': {'id': 1, 'addr': ':6001'}, '2': {'id': 2, 'addr': ':6002'}}");
 
@@ -70,7 +75,7 @@ class ClusterFileTest {
                 "{'1': ':6001'} | node 1: expected {",
                 "{'1': {'addr': ':1'}} | node 1: 'id' must be 1 like its key, not missing",
                 "{'1': {'id': 2, 'addr': ':1'}} | node 1: 'id' must be 1 like its key, not 2",
-                "{'1': {'id': '1', 'addr': ':1'}} | node 1: 'id' must be 1 like its key",
+                "{'1': {'id': '2', 'addr': ':1'}} | node 1: 'id' must be 1 like its key, not '2'",
                 "{'1': {'id': 1}} | node 1: 'addr' is missing",
                 "{'1': {'id': 1, 'addr': 6001}} | node 1: 'addr': expected 'host:port'",
                 "{'1': {'id': 1, 'addr': 'host'}} | node 1: 'addr': expected 'host:port'",
