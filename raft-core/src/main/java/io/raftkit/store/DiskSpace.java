@@ -36,7 +36,7 @@ public final class DiskSpace {
     synchronized void missing(Context context, NoSpaceException why) {
         if (!isFull) {
             isFull = true;
-            LOG.warn("{}/{}: the disk of the log is full: {}", context.group(), context.self(), why.getMessage());
+            LOG.warn("{}/{}: the log cannot grow: {}", context.group(), context.self(), why.getMessage());
         }
         callbacks.add(context.listener()::full);
         retryLater(context);

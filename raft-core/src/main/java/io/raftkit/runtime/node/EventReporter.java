@@ -293,8 +293,9 @@ public final class EventReporter implements RiskSource {
     void diskFull() {
         availability.diskFull();
         LOG.error(
-                "{}: the disk of the log is full. While this node leads, it refuses commands, answers queries, and"
-                        + " tries to hand over its leadership. It accepts commands again once there is space",
+                "{}: the disk of the log is full, or the log cannot create a file; the store logs the cause. Until"
+                        + " the log can grow, this node as a leader refuses commands, answers queries, and tries to"
+                        + " hand over its leadership",
                 settings);
         callListener(listener::diskFull);
     }
