@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Parsing and planting of bugs, and the search for seeds that find them. */
@@ -74,6 +75,14 @@ class PlantedBugTest {
                 .isNotEmpty()
                 .extracting(PlantedBugTest::misfit)
                 .containsOnly("");
+    }
+
+    @Test
+    @Tag("full")
+    void everyBugCompiles() {
+        assertThat(PlantedBugs.FOLDERS.stream().map(PlantedBug::in).flatMap(List::stream))
+                .allSatisfy(bug -> assertThat(Sources.compile(bug.plantIn(Sources::read)))
+                        .isNotEmpty());
     }
 
     private static String misfit(PlantedBug bug) {
