@@ -103,11 +103,12 @@ final class MessageExchange {
         awaitAnyDelivery(guarantee, there, here);
     }
 
-    /** Sends messages, running {@code meanwhile} after each; returns whether any was delivered. */
-    boolean isAnyDelivered(TransportPeer from, TransportPeer to, Runnable meanwhile) {
+    /** Sends messages of {@code cluster}, running {@code meanwhile} after each; returns whether any was delivered. */
+    boolean isAnyDelivered(ClusterId cluster, TransportPeer from, TransportPeer to, Runnable meanwhile) {
         List<DeliveryChecks.Delivery> sent = new ArrayList<>();
         for (int i = 0; i < ATTEMPTS; i++) {
-            Envelope envelope = nextMessage();
+            Envelope envelope =
+                    new Envelope(GroupId.DEFAULT, cluster, nextMessage().message());
             sent.add(new DeliveryChecks.Delivery(from.id(), to.id(), envelope));
             from.send(to.id(), envelope);
             meanwhile.run();

@@ -72,7 +72,7 @@ public abstract class TransportContract extends RunnerCheck {
 
     /**
      * The largest payload that fits into a message, in bytes: with default settings, a batch of entries has up to 1
-     * MiB.
+     * MiB. If {@link Transport#maxPayloadBytes} is lower, the tests use that limit.
      */
     protected int largestPayloadBytes() {
         return 1 << 20;
@@ -97,6 +97,14 @@ public abstract class TransportContract extends RunnerCheck {
      */
     protected boolean tellsThatAPeerHasClosed() {
         return false;
+    }
+
+    /**
+     * Whether only one server at a time can start at an address, as on a TCP port; true unless overridden. Return false
+     * for a transport on a message broker, which skips the test of an address in use.
+     */
+    protected boolean listensOnItsAddress() {
+        return true;
     }
 
     /** Whether the transport implements {@link Transport#hint}; false unless overridden, which skips that test. */
@@ -243,7 +251,7 @@ public abstract class TransportContract extends RunnerCheck {
         List<Endpoint> members = List.of(one.endpoint(), two.endpoint(), deaf);
         one.reconfigure(MessageExchange.CLUSTER, members, List.of());
         two.reconfigure(MessageExchange.CLUSTER, members, List.of());
-        Envelope heavy = exchange.largeMessage(largestPayloadBytes());
+        Envelope heavy = largestMessage(one);
         for (int i = 0; i < 200; i++) {
             exchange.sendWithoutBlocking(one, deaf.id(), heavy);
             passTime();
@@ -304,8 +312,8 @@ public abstract class TransportContract extends RunnerCheck {
         one.reconfigure(MessageExchange.CLUSTER, all, List.of());
         two.reconfigure(MessageExchange.CLUSTER, all, List.of());
         strange.reconfigure(OTHER_CLUSTER, all, List.of());
-        boolean isHeard =
-                exchange.isAnyDelivered(strange, one, () -> exchange.awaitBothWays(OTHERS_UNHARMED, one, two));
+        boolean isHeard = exchange.isAnyDelivered(
+                OTHER_CLUSTER, strange, one, () -> exchange.awaitBothWays(OTHERS_UNHARMED, one, two));
         REFUSED.check(!isHeard, "n1 received a message from n3, which is in another cluster");
         strange.reconfigure(MessageExchange.CLUSTER, all, List.of());
         exchange.awaitAnyDelivery(NEW_MEMBERS, strange, one);
@@ -330,7 +338,7 @@ public abstract class TransportContract extends RunnerCheck {
         TransportPeer two = started("n2");
         TransportPeer.formCluster(one, two);
         exchange.awaitAnyDelivery(CONNECTS, one, two);
-        exchange.awaitDelivery(LARGE, one, two, exchange.largeMessage(largestPayloadBytes()));
+        exchange.awaitDelivery(LARGE, one, two, largestMessage(one));
         if (one.maxPayloadBytes() < Integer.MAX_VALUE) {
             exchange.awaitDelivery(DECLARED, one, two, exchange.largeMessage(one.maxPayloadBytes()));
         }
@@ -408,6 +416,7 @@ public abstract class TransportContract extends RunnerCheck {
 
     @Test
     public final void anAddressThatIsInUseIsRefused() {
+        assumeTrue(listensOnItsAddress(), "this transport does not listen on an address");
         TransportPeer one = started("n1");
         Transport second = create(one.endpoint());
         try {
@@ -459,6 +468,10 @@ public abstract class TransportContract extends RunnerCheck {
     @Test
     void theTransportDescribesItselfAndItsLinksTruly() {
         connectedPair().checkDescriptions();
+    }
+
+    private Envelope largestMessage(TransportPeer sender) {
+        return exchange.largeMessage(Math.min(largestPayloadBytes(), sender.maxPayloadBytes()));
     }
 
     private ConnectedPair connectedPair() {
