@@ -34,9 +34,8 @@ final class ConcurrentLogReads {
             readAndCheck(round % TAIL);
         }
         writer.join();
-        assertThat(store.read(WRITES - 1, Long.MAX_VALUE, 0))
-                .as("the last entry")
-                .isEqualTo(entries(1, WRITES, WRITES));
+        EntryComparison.checkEqual(
+                "the last entry", entries(1, WRITES, WRITES), store.read(WRITES - 1, Long.MAX_VALUE, 0));
     }
 
     private void write() {
@@ -57,9 +56,10 @@ final class ConcurrentLogReads {
         long last = written.get();
         long after = Math.max(0, last - back);
         List<LogEntry> found = store.read(after, Long.MAX_VALUE, Long.MAX_VALUE);
-        assertThat(found)
-                .as("a read during writes returns consecutive entries, as they were written")
-                .isEqualTo(entries(1, after + 1, after + found.size()));
+        EntryComparison.checkEqual(
+                "a read during writes returns consecutive entries, as they were written",
+                entries(1, after + 1, after + found.size()),
+                found);
         boolean mayBeCompacted = written.get() >= after + 1 + TAIL;
         assertThat(after + found.size())
                 .as("a read during writes returns all entries that were written before it began")

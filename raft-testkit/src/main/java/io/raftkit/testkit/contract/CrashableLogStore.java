@@ -19,6 +19,7 @@ final class CrashableLogStore {
     private final CrashFileSystem files;
     private final Path directory;
     private final LogStoreUnderTest log;
+    private boolean isNew = true;
 
     /** Creates an empty directory for the store. */
     CrashableLogStore(LogStoreContract contract) {
@@ -46,11 +47,16 @@ final class CrashableLogStore {
             var unused = log.open(when);
             return true;
         } catch (RuntimeException e) {
-            if (!files.isPoweredOff()) {
-                throw new AssertionError(
-                        when + ": a store must open without help after a crash, but this one throws " + e, e);
+            if (files.isPoweredOff()) {
+                return false;
             }
-            return false;
+            throw new AssertionError(
+                    isNew
+                            ? "a new store does not open: " + e + ". " + LogStoreContract.REAL_FILES
+                            : when + ": a store must open without help after a crash, but this one throws " + e,
+                    e);
+        } finally {
+            isNew = false;
         }
     }
 

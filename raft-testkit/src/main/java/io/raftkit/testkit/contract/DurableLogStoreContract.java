@@ -62,7 +62,7 @@ public abstract class DurableLogStoreContract extends LogStoreContract {
         LogWorkload.play(disk.log());
         disk.log().close();
         assertThat(disk.files().changes())
-                .as("changes that the store makes on the disk it is given")
+                .as("changes that the store makes on the disk it is given. " + REAL_FILES)
                 .isPositive();
         return disk.files().changes();
     }
@@ -402,12 +402,15 @@ public abstract class DurableLogStoreContract extends LogStoreContract {
         try {
             RecoveredLog recovered = store.recover(new LogStore.Context(GroupId.DEFAULT, SELF, new ManualEventLoop()));
             LogModel found = LogModel.read(store, recovered, when);
+            String finding = when + ", and the store has reported nothing. It returns corrupt data, or mistakes it "
+                    + "for a torn write and truncates the log";
+            EntryComparison.checkEqual(
+                    finding, intact.entries(), found.after(intact.base().index()));
             boolean isSame = found.base().index() <= intact.base().index()
                     && found.last().index() >= intact.base().index()
                     && found.from(intact.base().index()).equals(intact);
             assertThat(isSame)
-                    .as(when + ", and the store has reported nothing. It returns corrupt data, or mistakes it for a "
-                            + "torn write and truncates the log: expected " + intact + ", found " + found)
+                    .as(finding + ": expected " + intact + ", found " + found)
                     .isTrue();
         } finally {
             CrashableLogStore.closeQuietly(store);

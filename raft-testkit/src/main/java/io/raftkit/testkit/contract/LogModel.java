@@ -37,7 +37,10 @@ record LogModel(HardState hardState, LogId base, List<LogEntry> entries) {
         RecoveredLog read = scan.finish();
         check(when, "the last entry", recovered.lastIndex(), read.lastIndex());
         check(when, "where terms begin", recovered.termStarts(), read.termStarts());
-        check(when, "the configurations", recovered.configurations(), read.configurations());
+        EntryComparison.checkEqual(
+                when + ": recover() reports wrong data about the configurations, compared with read()",
+                read.configurations(),
+                recovered.configurations());
         if (recovered.lastTimestamp() < read.lastTimestamp()) {
             check(when, "the last timestamp", recovered.lastTimestamp(), read.lastTimestamp());
         }

@@ -100,6 +100,15 @@ final class LogSizeChecks {
         }
     }
 
+    void everyType() {
+        long index = 0;
+        for (EntryType type : EntryType.values()) {
+            LogEntry entry = entry(new LogId(1, ++index), type, type == EntryType.NO_OP ? 0 : 20);
+            log.write(new HardState(1, null), LogWrite.NO_TRUNCATION, List.of(entry));
+            check("an entry of the type " + type);
+        }
+    }
+
     private static LogEntry entry(LogId id, EntryType type, int length) {
         byte[] payload = new byte[length];
         new SplittableRandom(id.index()).nextBytes(payload);

@@ -1,5 +1,6 @@
 package io.raftkit.testkit.contract;
 
+import static io.raftkit.testkit.contract.EntryComparison.checkEqual;
 import static io.raftkit.testkit.contract.LogStoreUnderTest.SELF;
 import static io.raftkit.testkit.contract.LogWorkload.entries;
 import static io.raftkit.testkit.contract.LogWorkload.entry;
@@ -27,6 +28,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.opentest4j.TestAbortedException;
 
 /**
  * The guarantees that a node needs of every {@link LogStore}. To test a store, extend the contract:
@@ -45,6 +47,12 @@ import org.junit.jupiter.api.Test;
  * themselves, so that every run is the same.
  */
 public abstract class LogStoreContract extends RunnerCheck {
+    /** Advice for a store that fails because it cannot use a {@link CrashFileSystem}. */
+    static final String REAL_FILES = "The directory is in a simulated file system, which works only through "
+            + "java.nio.file.Files and FileChannel, without mapping. If the store needs real files, extend "
+            + "LogStoreContract (SharedLogContract for a SharedLog) and not its Durable subclass, and let "
+            + "newDirectory() return a new temporary directory";
+
     private static final int HISTORIES = 100;
     private static final int STEPS = 60;
     private static final int BIG_BYTES = 4 << 20;
@@ -102,7 +110,14 @@ public abstract class LogStoreContract extends RunnerCheck {
     private LogStoreUnderTest newLog(Path directory) {
         LogStoreUnderTest log = new LogStoreUnderTest(() -> open(directory));
         logs.add(log);
-        var unused = log.open("a new store");
+        try {
+            var unused = log.open("a new store");
+        } catch (RuntimeException | AssertionError e) {
+            if (e instanceof TestAbortedException || !(directory.getFileSystem() instanceof CrashFileSystem)) {
+                throw e;
+            }
+            throw new AssertionError("a new store does not open: " + e + ". " + REAL_FILES, e);
+        }
         return log;
     }
 
@@ -272,20 +287,12 @@ public abstract class LogStoreContract extends RunnerCheck {
         append(log, entries(1, 6, 8));
         LogStore store = log.store();
         long size = entry(1, 1).sizeBytes();
-        assertThat(store.read(0, 3, Long.MAX_VALUE)).as("after 0, up to 3").isEqualTo(entries(1, 1, 3));
-        assertThat(store.read(2, 7, Long.MAX_VALUE)).as("after 2, up to 7").isEqualTo(entries(1, 3, 7));
-        assertThat(store.read(4, Long.MAX_VALUE, 3 * size))
-                .as("with a limit of three entries' bytes")
-                .isEqualTo(entries(1, 5, 7));
-        assertThat(store.read(2, 8, 2 * size))
-                .as("with a limit of two entries' bytes")
-                .isEqualTo(entries(1, 3, 4));
-        assertThat(store.read(2, 8, 0))
-                .as("at least one entry, even if it exceeds the limit")
-                .isEqualTo(entries(1, 3, 3));
-        assertThat(store.read(6, 8, 1))
-                .as("at least one entry, even if it exceeds the limit")
-                .isEqualTo(entries(1, 7, 7));
+        checkEqual("after 0, up to 3", entries(1, 1, 3), store.read(0, 3, Long.MAX_VALUE));
+        checkEqual("after 2, up to 7", entries(1, 3, 7), store.read(2, 7, Long.MAX_VALUE));
+        checkEqual("with a limit of three entries' bytes", entries(1, 5, 7), store.read(4, Long.MAX_VALUE, 3 * size));
+        checkEqual("with a limit of two entries' bytes", entries(1, 3, 4), store.read(2, 8, 2 * size));
+        checkEqual("at least one entry, even if it exceeds the limit", entries(1, 3, 3), store.read(2, 8, 0));
+        checkEqual("at least one entry, even if it exceeds the limit", entries(1, 7, 7), store.read(6, 8, 1));
         assertThat(store.read(8, 20, Long.MAX_VALUE))
                 .as("no entries after the end of the log")
                 .isEmpty();
@@ -349,12 +356,11 @@ public abstract class LogStoreContract extends RunnerCheck {
                 assertThat(found.contains(log.current().idAt(stateIndex)))
                         .as(when + "the log knows the term of that entry")
                         .isTrue();
-                assertThat(found.configurations())
-                        .as(when + "later configurations")
-                        .containsExactly(configuration);
-                assertThat(store.read(stateIndex, Long.MAX_VALUE, Long.MAX_VALUE))
-                        .as(when + "later entries")
-                        .isEqualTo(log.current().after(stateIndex));
+                checkEqual(when + "later configurations", List.of(configuration), found.configurations());
+                checkEqual(
+                        when + "later entries",
+                        log.current().after(stateIndex),
+                        store.read(stateIndex, Long.MAX_VALUE, Long.MAX_VALUE));
             }
         }
     }
@@ -410,6 +416,11 @@ public abstract class LogStoreContract extends RunnerCheck {
     @Test
     void unusualVotesAndEmptyEntriesAreKept() {
         new LogSizeChecks(newLog()).unusualValues();
+    }
+
+    @Test
+    void entriesOfEveryTypeAreKept() {
+        new LogSizeChecks(newLog()).everyType();
     }
 
     @Test

@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 final class LogStoreUnderTest {
     static final NodeId SELF = NodeId.of("n1");
     private static final int MOST_REMEMBERED = 500;
-    private static final int MOST_SHOWN = 200;
 
     private final GroupId group;
     private final Supplier<ManualEventLoop> loops;
@@ -211,19 +210,10 @@ final class LogStoreUnderTest {
     /** Checks that the store returns the entries of the model. */
     void checkReads(String when) {
         long from = floor();
-        List<LogEntry> found = store().read(from, Long.MAX_VALUE, Long.MAX_VALUE);
-        List<LogEntry> expected = current().after(from);
-        if (!found.equals(expected)) {
-            throw new AssertionError(when + ": read() does not return the written entries after " + from + ": expected "
-                    + shown(expected) + ", found " + shown(found));
-        }
-    }
-
-    private static String shown(List<LogEntry> entries) {
-        return entries.size() <= MOST_SHOWN
-                ? entries.toString()
-                : entries.size() + " entries from " + entries.get(0).id() + " to "
-                        + entries.get(entries.size() - 1).id();
+        EntryComparison.checkEqual(
+                when + ": read() does not return the written entries after " + from,
+                current().after(from),
+                store().read(from, Long.MAX_VALUE, Long.MAX_VALUE));
     }
 
     /** Closes the store if there is one, and ignores failures. */

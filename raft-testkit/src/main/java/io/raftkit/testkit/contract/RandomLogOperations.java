@@ -20,6 +20,8 @@ final class RandomLogOperations {
     /** The next operation is always a compaction if the log has more uncompacted entries than this. */
     private static final int MOST_ENTRIES = 200;
 
+    private static final List<EntryType> TYPES = List.of(EntryType.values());
+
     private final RandomGenerator random;
 
     RandomLogOperations(RandomGenerator random) {
@@ -71,8 +73,13 @@ final class RandomLogOperations {
     private LogEntry entry(long term, long index) {
         byte[] payload = new byte[random.nextInt(12) == 0 ? random.nextInt(3000) : random.nextInt(120)];
         random.nextBytes(payload);
-        EntryType type = random.nextInt(10) == 0 ? EntryType.CONFIGURATION : EntryType.COMMAND;
-        return LogEntry.of(new LogId(term, index), type, 1000 + index, Bytes.wrap(payload));
+        int dice = random.nextInt(10);
+        EntryType type = dice < TYPES.size() ? TYPES.get(dice) : EntryType.COMMAND;
+        return LogEntry.of(
+                new LogId(term, index),
+                type,
+                1000 + index,
+                type == EntryType.NO_OP ? Bytes.EMPTY : Bytes.wrap(payload));
     }
 
     /** Performs random operations drawn from {@code seed}, and checks reads after each. */

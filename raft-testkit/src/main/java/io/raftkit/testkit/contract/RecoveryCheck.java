@@ -5,6 +5,7 @@ import io.raftkit.model.LogId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,9 @@ record RecoveryCheck(List<LogModel> allowed, List<LogModel> overwritten, long co
             finding = hardState(found);
         }
         if (finding == null) {
+            finding = changedEntry(found);
+        }
+        if (finding == null) {
             finding = entries(found);
         }
         return finding + "\n  found:        " + found + "\n  acknowledged: " + allowed.get(0) + "\n  last written: "
@@ -80,6 +84,20 @@ record RecoveryCheck(List<LogModel> allowed, List<LogModel> overwritten, long co
                 : "term and vote were not written atomically: " + found.hardState() + " combines two writes";
     }
 
+    /** Describes the first entry that has the term and index of a written one, but was never written as it is. */
+    private @Nullable String changedEntry(LogModel found) {
+        for (LogEntry entry : found.entries()) {
+            List<LogEntry> written = allowed.stream()
+                    .flatMap(each -> Stream.ofNullable(each.entry(entry.index())))
+                    .filter(each -> each.term() == entry.term())
+                    .toList();
+            if (!written.isEmpty() && !written.contains(entry) && !isOverwritten(entry)) {
+                return EntryComparison.difference(written.get(0), entry);
+            }
+        }
+        return null;
+    }
+
     private String entries(LogModel found) {
         if (found.last().term() > found.hardState().term()) {
             return "an entry is durable without the term and vote that were written with it or before it: the last "
@@ -111,8 +129,8 @@ record RecoveryCheck(List<LogModel> allowed, List<LogModel> overwritten, long co
             return start + " is missing, expected " + entry.id();
         }
         return isOverwritten(instead)
-                ? "an entry that was truncated has come back: expected " + entry.id() + ", found " + instead.id()
-                : start + ": expected " + entry.id() + ", found " + instead.id();
+                ? "an entry that was truncated has come back: " + EntryComparison.difference(entry, instead)
+                : start + ": " + EntryComparison.difference(entry, instead);
     }
 
     private boolean isOverwritten(LogEntry entry) {
