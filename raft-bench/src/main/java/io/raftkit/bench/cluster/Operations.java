@@ -23,17 +23,17 @@ public final class Operations implements AutoCloseable {
     private final List<Runnable> onClose = new ArrayList<>();
 
     /**
-     * Prepares a command for each key.
+     * Prepares a command for each key, with the values of {@link Samples#commands}.
      *
      * @param kind {@code write}, {@code session} or {@code client} (writes), {@code linearizable}, {@code lease} or
      *     {@code local} (reads), or {@code mixed}: nine linearizable reads to a write
      */
     public Operations(String kind, AdapterFactory state, int keys, int valueBytes) {
-        Bytes value = Samples.command(valueBytes);
+        List<Bytes> values = Samples.commands(keys, valueBytes);
         this.kind = kind;
         this.state = state;
         this.commands = IntStream.range(0, keys)
-                .mapToObj(key -> state.command(key, value))
+                .mapToObj(key -> state.command(key, values.get(key % values.size())))
                 .toList();
     }
 

@@ -22,6 +22,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.openjdk.jmh.annotations.Threads;
 import org.openjdk.jmh.results.RunResult;
 import org.openjdk.jmh.results.format.ResultFormatFactory;
 import org.openjdk.jmh.results.format.ResultFormatType;
@@ -43,6 +46,9 @@ public final class JmhRun {
 
     /** The former parameter of {@code ClusterBenchmark}, which stands for a log, a snapshot store and a transport. */
     private static final String PORTS = "ports";
+
+    /** The package of RaftKit's suites. The class path may also have those of the user. */
+    private static final String SUITES = "io.raftkit.bench.micro.";
 
     private static final Pattern PARAMETER = Pattern.compile("(?:-p=?)?([a-zA-Z]\\w*)=.*");
 
@@ -85,7 +91,7 @@ public final class JmhRun {
     }
 
     /** JMH would ignore a parameter that no benchmark has, and so measure another adapter than the user thinks. */
-    private static void checkParameters(Options line, String[] arguments) {
+    static void checkParameters(Options line, String[] arguments) {
         Set<BenchmarkListEntry> selected = BenchmarkList.defaultList()
                 .find(
                         OutputFormatFactory.createFormatInstance(System.out, VerboseMode.SILENT),
@@ -94,6 +100,7 @@ public final class JmhRun {
         if (selected.isEmpty()) {
             throw new UsageException("no command or benchmark matches " + String.join(" ", line.getIncludes()));
         }
+        selected.forEach(each -> checkThreads(line, each));
         Set<String> known = new TreeSet<>();
         selected.forEach(each -> known.addAll(each.getParams().orElse(Map.of()).keySet()));
         for (String argument : arguments) {
@@ -107,6 +114,24 @@ public final class JmhRun {
             for (String name : line.getParameter(kind.toString()).orElse(List.of())) {
                 UsageException.ifInvalid(() -> kind.factory(name));
             }
+        }
+    }
+
+    /** JMH lets {@code -t} override {@code @Threads(1)}, with which a suite says that a second thread would break it. */
+    private static void checkThreads(Options line, BenchmarkListEntry benchmark) {
+        int asked = line.getThreads().orElse(1);
+        int threads = Math.max(
+                asked == Threads.MAX ? Runtime.getRuntime().availableProcessors() : asked,
+                IntStream.of(line.getThreadGroups().orElse(new int[0])).sum());
+        String name = benchmark.getUsername();
+        if (threads > 1 && name.startsWith(SUITES) && benchmark.getThreads().orElse(0) == 1) {
+            String advice = Stream.of("outstanding", "batch", "entries")
+                    .filter(benchmark.getParams().orElse(Map.of())::containsKey)
+                    .findFirst()
+                    .map(parameter -> "for more load, raise -p " + parameter)
+                    .orElse("it opens files that only one thread can have open");
+            throw new UsageException(
+                    name.substring(SUITES.length()) + " cannot run on " + threads + " threads: " + advice);
         }
     }
 

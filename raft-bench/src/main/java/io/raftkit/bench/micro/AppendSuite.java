@@ -7,6 +7,7 @@ import io.raftkit.spi.LogWrite;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.AuxCounters;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -18,12 +19,14 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
+import org.openjdk.jmh.annotations.Threads;
 
 /**
  * Writes batches of entries, and waits until each is durable. The time does not include encoding the entries, which
  * {@link EntryBenchmark} measures. It includes compacting the log from time to time, as a running node does.
  */
 @State(Scope.Benchmark)
+@Threads(1) // a log has one writer
 @SuppressWarnings("NullAway.Init") // JMH calls start()
 public abstract class AppendSuite extends DiskSuite {
     private static final int PREPARED = 64;
@@ -38,7 +41,7 @@ public abstract class AppendSuite extends DiskSuite {
 
     private final Deque<LogWrite> prepared = new ArrayDeque<>();
     private AppendTarget opened;
-    private Bytes command;
+    private List<Bytes> commands;
     private long last;
 
     /** Counts entries in addition to writes. */
@@ -54,14 +57,14 @@ public abstract class AppendSuite extends DiskSuite {
     @Override
     void prepare(Path directory) throws Exception {
         opened = closing(open(directory));
-        command = Samples.command(size);
+        commands = Samples.commands(size);
     }
 
     /** Encodes several batches in advance. Encoding one before each write would distort the times of short writes. */
     @Setup(Level.Invocation)
     public void encode() {
         for (int i = prepared.isEmpty() ? Math.max(1, PREPARED / batch) : 0; i > 0; i--) {
-            prepared.add(LogWrite.append(Samples.entriesAfter(new LogId(1, last), batch, command)));
+            prepared.add(LogWrite.append(Samples.entriesAfter(new LogId(1, last), batch, commands)));
             last += batch;
         }
     }

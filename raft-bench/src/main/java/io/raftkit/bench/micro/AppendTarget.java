@@ -65,7 +65,7 @@ public interface AppendTarget extends AutoCloseable {
         private static final int BYTES = 256 << 20;
 
         private final FileChannel channel;
-        private final ByteBuffer buffer = ByteBuffer.allocateDirect(4 << 20);
+        private ByteBuffer buffer = ByteBuffer.allocateDirect(4 << 20);
         private long at;
 
         PlainFile(Path file) throws IOException {
@@ -87,6 +87,10 @@ public interface AppendTarget extends AutoCloseable {
         public void append(LogWrite write) throws IOException {
             buffer.clear();
             for (LogEntry entry : write.entries()) {
+                if (buffer.remaining() < entry.sizeBytes()) {
+                    int capacity = Math.addExact(buffer.capacity(), Math.max(buffer.capacity(), entry.sizeBytes()));
+                    buffer = ByteBuffer.allocateDirect(capacity).put(buffer.flip());
+                }
                 entry.writeTo(buffer);
             }
             int length = buffer.flip().remaining();

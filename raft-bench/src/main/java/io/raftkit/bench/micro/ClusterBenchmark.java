@@ -32,6 +32,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
+import org.openjdk.jmh.annotations.Threads;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
@@ -42,6 +43,7 @@ import org.openjdk.jmh.annotations.Warmup;
  * operations that were in flight when it started. If the leader changes, the benchmark continues with the new leader.
  */
 @State(Scope.Benchmark)
+@Threads(1) // the loop of requests belongs to one thread
 @BenchmarkMode(Mode.Throughput)
 @OutputTimeUnit(TimeUnit.SECONDS)
 @Fork(

@@ -3,6 +3,7 @@ package io.raftkit.bench.micro;
 import io.raftkit.bench.AdapterFactory;
 import io.raftkit.bench.cluster.AdapterKind;
 import io.raftkit.bench.cluster.Samples;
+import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.LogId;
 import io.raftkit.runtime.ThreadEventLoops;
@@ -30,6 +31,7 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
+import org.openjdk.jmh.annotations.Threads;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
@@ -71,10 +73,11 @@ public class OpenLogBenchmark extends DiskSuite {
         directory = fresh;
         factory = AdapterKind.LOG.factory(log);
         try (AppendTarget.Store store = AppendTarget.Store.onItsThread(factory.log(SELF, fresh), Long.MAX_VALUE)) {
+            List<Bytes> commands = Samples.commands(Samples.COMMAND_BYTES);
             LogId last = new LogId(1, 0);
             while (last.index() < logEntries) {
                 int count = (int) Math.min(BATCH, logEntries - last.index());
-                store.append(LogWrite.append(Samples.entriesAfter(last, count, Samples.command())));
+                store.append(LogWrite.append(Samples.entriesAfter(last, count, commands)));
                 last = new LogId(1, last.index() + count);
             }
         }
@@ -82,6 +85,7 @@ public class OpenLogBenchmark extends DiskSuite {
 
     /** Opens the log. */
     @Benchmark
+    @Threads(1) // a log locks its directory
     public void open() throws Exception {
         LogStore store = factory.log(SELF, directory);
         ThreadEventLoops loops = new ThreadEventLoops();

@@ -1,8 +1,10 @@
 package io.raftkit.bench.micro;
 
+import io.raftkit.bench.cluster.Samples;
 import io.raftkit.model.Bytes;
 import io.raftkit.storage.mapdb.MapDbState;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +19,7 @@ import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
+import org.openjdk.jmh.annotations.Threads;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
@@ -24,6 +27,7 @@ import org.openjdk.jmh.annotations.Warmup;
  * MapDB's classes.
  */
 @State(Scope.Benchmark)
+@Threads(1) // a state locks its directory
 @Fork(1)
 @Warmup(iterations = 2)
 @Measurement(iterations = 7)
@@ -49,8 +53,9 @@ public class OpenStateBenchmark extends DiskSuite {
         directory = fresh;
         try (MapDbState state = MapDbState.open(fresh)) {
             BTreeMap<String, byte[]> map = state.map("pairs", Serializer.STRING, Serializer.BYTE_ARRAY);
+            List<Bytes> values = Samples.commands(VALUE_BYTES);
             for (int i = 0; i < pairs; i++) {
-                map.put(key(i), new byte[VALUE_BYTES]);
+                map.put(key(i), values.get(i % values.size()).toByteArray());
                 if (state.isCommitDue()) {
                     state.commit(Bytes.EMPTY).finish();
                 }

@@ -9,11 +9,12 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.RaftConfig;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
+import java.util.stream.LongStream;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
@@ -23,6 +24,7 @@ import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
+import org.openjdk.jmh.annotations.Threads;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
@@ -31,6 +33,7 @@ import org.openjdk.jmh.annotations.Warmup;
  * If it steps down because its disk stalls, the time includes its next election.
  */
 @State(Scope.Benchmark)
+@Threads(1) // a node locks its directory
 @Fork(1)
 @Warmup(iterations = 2)
 @Measurement(iterations = 7)
@@ -76,15 +79,15 @@ public class RestartBenchmark extends DiskSuite {
      */
     static void fill(LocalCluster cluster, int commands)
             throws InterruptedException, ExecutionException, TimeoutException {
+        List<Bytes> values = Samples.commands(Samples.COMMAND_BYTES);
         while (cluster.ask(RestartBenchmark::applied) < commands) {
-            cluster.ask(leader -> applied(leader).thenCompose(count -> propose(leader, commands - count)));
+            cluster.ask(leader -> applied(leader).thenCompose(count -> propose(leader, values, count, commands)));
         }
     }
 
-    private static CompletableFuture<Void> propose(RaftNode leader, long missing) {
-        Bytes command = Samples.command();
-        return CompletableFuture.allOf(Stream.generate(() -> leader.propose(command))
-                .limit(Math.min(MAX_CONCURRENT, missing))
+    private static CompletableFuture<Void> propose(RaftNode leader, List<Bytes> values, long from, long to) {
+        return CompletableFuture.allOf(LongStream.range(from, Math.min(to, from + MAX_CONCURRENT))
+                .mapToObj(number -> leader.propose(values.get((int) (number % values.size()))))
                 .toArray(CompletableFuture<?>[]::new));
     }
 

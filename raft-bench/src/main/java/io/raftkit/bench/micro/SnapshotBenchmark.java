@@ -1,6 +1,8 @@
 package io.raftkit.bench.micro;
 
 import io.raftkit.bench.cluster.AdapterKind;
+import io.raftkit.bench.cluster.Samples;
+import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
@@ -16,9 +18,9 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
@@ -45,6 +47,9 @@ public class SnapshotBenchmark extends DiskSuite {
     private static final int PIECE_BYTES = 1 << 16;
     private static final int PIECES_PER_MIB = 16;
 
+    /** With {@code -t}, a shared buffer would change between a read and the update of its checksum. */
+    private static final ThreadLocal<byte[]> BUFFER = ThreadLocal.withInitial(() -> new byte[PIECE_BYTES]);
+
     /** The snapshot store, see {@link AdapterKind#factory}. */
     @Param("file")
     public String snapshots = "";
@@ -53,11 +58,10 @@ public class SnapshotBenchmark extends DiskSuite {
     @Param({"1", "64"})
     public int mib;
 
-    private final byte[] piece = new byte[PIECE_BYTES];
-    private final byte[] buffer = new byte[PIECE_BYTES];
+    private final AtomicLong index = new AtomicLong();
+    private List<Bytes> pieces;
     private SnapshotStore store;
     private Snapshot written;
-    private long index;
 
     /** Opens the store as a node does, and writes the first snapshot to read. */
     @Override
@@ -65,20 +69,20 @@ public class SnapshotBenchmark extends DiskSuite {
         store = closing(AdapterKind.SNAPSHOTS.factory(snapshots).snapshots(SELF, fresh));
         store.claim(GroupId.DEFAULT, SELF);
         store.recordIncarnation(new Incarnation(UUID.randomUUID()));
-        new Random(1).nextBytes(piece);
+        pieces = Samples.commands(mib * PIECES_PER_MIB, PIECE_BYTES);
         written = write();
     }
 
     /** Writes and syncs a snapshot. */
     @Benchmark
     public Snapshot write() throws IOException {
-        index++;
+        LogId last = new LogId(1, index.incrementAndGet());
         Member only = Member.joining(Endpoint.parse("n1=127.0.0.1:1"), Suffrage.VOTER);
         Configuration alone = Configuration.bootstrap(List.of(only));
-        try (SnapshotStore.Writer writer = store.begin(new SnapshotMetadata(new LogId(1, index), 1, alone, 0))) {
+        try (SnapshotStore.Writer writer = store.begin(new SnapshotMetadata(last, 1, alone, 0))) {
             OutputStream output = writer.output();
             for (int i = 0; i < mib * PIECES_PER_MIB; i++) {
-                output.write(piece);
+                pieces.get(i % pieces.size()).writeTo(output);
             }
             output.close();
             written = writer.commit();
@@ -89,6 +93,7 @@ public class SnapshotBenchmark extends DiskSuite {
     /** Reads and verifies the latest snapshot. */
     @Benchmark
     public long read() throws IOException {
+        byte[] buffer = BUFFER.get();
         long total = 0;
         try (InputStream input = store.open(written)) {
             for (int count = input.read(buffer); count >= 0; count = input.read(buffer)) {

@@ -70,7 +70,7 @@ public final class AppendCommand implements Callable<Integer> {
     }
 
     private Turns measure(int size, int batch, int count) throws Exception {
-        Bytes command = Samples.command(size);
+        List<Bytes> commands = Samples.commands(size);
         List<AppendTarget> targets = new ArrayList<>();
         try (ScratchDirectory scratch = ScratchDirectory.in(dir)) {
             try {
@@ -81,7 +81,7 @@ public final class AppendCommand implements Callable<Integer> {
                     AtomicLong last = new AtomicLong();
                     writes.add(() -> {
                         LogWrite write = LogWrite.append(
-                                Samples.entriesAfter(new LogId(1, last.getAndAdd(batch)), batch, command));
+                                Samples.entriesAfter(new LogId(1, last.getAndAdd(batch)), batch, commands));
                         long begin = System.nanoTime();
                         target.append(write);
                         return (double) (System.nanoTime() - begin);

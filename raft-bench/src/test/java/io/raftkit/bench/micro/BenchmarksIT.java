@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.RaftNode;
 import io.raftkit.bench.RepeatedMeasurement;
+import io.raftkit.bench.cluster.AdapterKind;
 import io.raftkit.bench.cluster.Adapters;
 import io.raftkit.bench.cluster.Client;
 import io.raftkit.bench.cluster.Leadership;
@@ -11,8 +12,15 @@ import io.raftkit.bench.cluster.LoadGenerator;
 import io.raftkit.bench.cluster.LocalCluster;
 import io.raftkit.bench.cluster.Samples;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.EntryType;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.LogEntry;
+import io.raftkit.model.LogId;
 import io.raftkit.model.Proposal;
 import io.raftkit.model.RequestId;
+import io.raftkit.spi.LogStore;
+import io.raftkit.spi.LogWrite;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -72,6 +80,60 @@ class BenchmarksIT {
         assertThat(results).hasSize(RUNS);
         try (Stream<Path> left = Files.list(directory)) {
             assertThat(left).isEmpty();
+        }
+    }
+
+    @Test
+    void benchmarksThatAcceptThreadsRunOnSeveral() throws Exception {
+        String shared = "SnapshotBenchmark|OpenLogBenchmark.read";
+
+        assertThat(run(options().include(shared).threads(4).measurementIterations(10)))
+                .hasSize(4);
+    }
+
+    @Test
+    void thePlainFileTakesABatchOfAnySize() throws Exception {
+        List<LogEntry> entries = Samples.entriesAfter(new LogId(1, 0), 1024, Samples.commands(1024, 4096));
+        entries.add(
+                Samples.entry(new LogId(1, 1025), Samples.commands(1, 20 << 20).get(0)));
+
+        try (AppendTarget file = AppendTarget.open("file", directory)) {
+            file.append(LogWrite.append(entries));
+        }
+
+        try (InputStream written = Files.newInputStream(directory.resolve("file"))) {
+            for (LogEntry entry : entries) {
+                assertThat(Bytes.wrap(written.readNBytes(entry.sizeBytes()))).isEqualTo(entry.record());
+            }
+        }
+    }
+
+    @Test
+    void theLogsThatAreOpenedAndReplayedHaveDistinctCommands() throws Exception {
+        OpenLogBenchmark opening = new OpenLogBenchmark();
+        opening.log = "mapdb";
+        opening.logEntries = 2000;
+        opening.prepare(directory);
+        assertThat(distinctCommandsIn(AdapterKind.LOG.factory("mapdb").log(DiskSuite.SELF, directory)))
+                .isEqualTo(2000);
+
+        Path node = Files.createDirectory(directory.resolve("restart"));
+        RestartBenchmark restart = new RestartBenchmark();
+        restart.log = "mapdb";
+        restart.logEntries = 2000;
+        restart.prepare(node);
+        assertThat(distinctCommandsIn(AdapterKind.LOG.factory("mapdb").log(DiskSuite.SELF, node.resolve("log"))))
+                .isEqualTo(2000);
+    }
+
+    private static long distinctCommandsIn(LogStore log) {
+        try (log) {
+            log.recover(new LogStore.Context(GroupId.DEFAULT, DiskSuite.SELF, new AppendTarget.SameThreadEventLoop()));
+            return log.read(0, Long.MAX_VALUE, Long.MAX_VALUE).stream()
+                    .filter(entry -> entry.type() == EntryType.COMMAND)
+                    .map(LogEntry::payload)
+                    .distinct()
+                    .count();
         }
     }
 
