@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.RaftNode;
 import io.raftkit.damage.SnapshotRoom;
+import io.raftkit.fixtures.ForwardingLoop;
 import io.raftkit.fixtures.Text;
 import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.memory.MemorySnapshotStore;
@@ -14,6 +15,7 @@ import io.raftkit.model.RaftConfig;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Risk;
 import io.raftkit.model.Snapshot;
+import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.LogWrite;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.Verifiable;
@@ -48,6 +50,7 @@ class LargeStateTest {
     private OptionalLong usableBytes = OptionalLong.of(10L << 30);
     private boolean isOnDisk;
     private long spareBytes = 10L << 30;
+    private long commandNanos;
 
     private final class Log extends OverridableLog {
         CompletableFuture<Void> sync = CompletableFuture.completedFuture(null);
@@ -65,9 +68,28 @@ class LargeStateTest {
     }
 
     /** Does not copy its text for an empty command. */
-    private static final class LongText extends Text {
+    private final class LongText extends Text {
+        private long spentNanos;
+
+        /** The loops of a node, on whose apply loop each command takes {@link #commandNanos}. */
+        ForwardingLoop loops() {
+            EventLoop apply = new ForwardingLoop(cluster.loop) {
+                @Override
+                public long nanoTime() {
+                    return super.nanoTime() + spentNanos;
+                }
+            };
+            return new ForwardingLoop(cluster.loop) {
+                @Override
+                public EventLoop open(String name) {
+                    return name.endsWith("-apply") ? apply : cluster.loop;
+                }
+            };
+        }
+
         @Override
         public Bytes apply(ApplyContext context, Bytes command) {
+            spentNanos += commandNanos;
             return command.isEmpty() ? command : super.apply(context, command);
         }
     }
@@ -91,11 +113,13 @@ class LargeStateTest {
                 new Class<?>[] {SnapshotStore.class, Verifiable.class},
                 (proxy, method, arguments) ->
                         method.getName().equals("verifier") ? new Volume() : method.invoke(memory, arguments));
+        LongText text = new LongText();
         return cluster.start(
                 id,
                 builder -> builder.members(
                                 IDS.stream().map(VirtualCluster::endpoint).toList())
-                        .stateMachine(isOnDisk ? new TextOnDisk(new TextOnDisk.Disk()) : new LongText())
+                        .stateMachine(isOnDisk ? new TextOnDisk(new TextOnDisk.Disk()) : text)
+                        .loops(commandNanos == 0 ? cluster.loop : text.loops())
                         .config(config)
                         .log(logs.computeIfAbsent(id, any -> new Log()))
                         .snapshots(snapshots));
@@ -169,6 +193,41 @@ class LargeStateTest {
         long last = snapshot().index();
         assertThat(Math.max(before, cluster.leader().status().firstIndex() - 1))
                 .isEqualTo(isKept ? before : last - limit);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            # case                   | earlier | missed | microseconds | bytes sent a second | fetches
+            short replay             |       0 |  12000 |         1500 |          1000000000 | false
+            long replay              |       0 |  12000 |         1900 |          1000000000 | true
+            after many fast commands |   12000 |  12000 |         1900 |          1000000000 | true
+            slower transfer          |       0 |  12000 |         1900 |               30000 | false
+            """)
+    void aFollowerFetchesTheSnapshotInsteadOfALongReplay(
+            String name, int earlier, int missed, long micros, long sendRate, boolean fetches) {
+        commandNanos = 1;
+        begin(RaftConfig.builder().trailingBytes(1 << 20).snapshotSendBytesPerSecond(sendRate), 900_000);
+        RaftNode follower = start("n3");
+        cluster.await(() -> follower.health().isReady());
+        proposeInTurns(earlier);
+        cluster.get(follower.readIndex());
+        long own = cluster.get(follower.snapshot()).index();
+        cluster.stop("n3");
+        commandNanos = 1000 * micros;
+        proposeInTurns(missed);
+        long last = snapshot().index();
+
+        RaftNode returned = start("n3");
+        cluster.await(() -> returned.status().lastApplied() >= last);
+
+        assertThat(cluster.leader().status().firstIndex() > own + 1).isEqualTo(fetches);
+        assertThat(returned.status().snapshotIndex() == last).isEqualTo(fetches);
+    }
+
+    private void proposeInTurns(int commands) {
+        for (int done = 0; done < commands; done += 500) {
+            propose(0, 500);
+        }
     }
 
     @ParameterizedTest
