@@ -12,11 +12,13 @@ import io.raftkit.spi.PrivateFiles;
 import io.raftkit.spi.StateMachine.Capture;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,10 +47,15 @@ public record CheckpointFile(Path directory, String name) implements CheckpointS
 
     @Override
     public void saveCheckpoint(Capture content) throws IOException {
+        save(content, channel -> Pieces.of(Channels.newOutputStream(channel)));
+    }
+
+    /** Like {@link #saveCheckpoint}, through the caller's unbuffered stream. */
+    public void save(Capture content, Function<FileChannel, OutputStream> stream) throws IOException {
         DurableFiles.createDirectories(directory);
         try {
             try (FileChannel channel = PrivateFiles.open(temporary(), CREATE, TRUNCATE_EXISTING, WRITE)) {
-                content.writeTo(Pieces.of(Channels.newOutputStream(channel)));
+                content.writeTo(stream.apply(channel));
                 channel.force(true);
             }
             DurableFiles.rename(temporary(), path());

@@ -17,6 +17,9 @@ public record SnapshotRoom(Path directory, long snapshotBytes, long freeBytes) {
     public interface Source {
         /** Counts the files that the store would delete as free. Empty if a size is unknown. May block. */
         Optional<SnapshotRoom> room();
+
+        /** Deletes the fallback snapshot if space {@linkplain SnapshotRoom#isShort is short}. May block. */
+        default void makeRoom() {}
     }
 
     /** The space left after another snapshot of the same size; negative if that snapshot does not fit. */

@@ -123,6 +123,11 @@ final class DamagedSnapshots extends DamageRecord implements SnapshotHeaders, Sn
     }
 
     @Override
+    public void makeRoom() {
+        store.makeRoom(0, 0);
+    }
+
+    @Override
     public Pass begin() throws IOException {
         return new Reading(new ArrayDeque<>(store.list()));
     }

@@ -11,8 +11,13 @@ import io.raftkit.model.Snapshot;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.testkit.files.CrashFileSystem;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -82,6 +87,61 @@ class SmallVolumeTest {
         assertThat(indexes()).containsExactly(2L);
         receive(3).commit();
         assertThat(store.openCheckpoint()).isEmpty();
+    }
+
+    @Test
+    void aCheckpointDisplacesTheFallbackOnceLessThan32MiBAreFree() throws IOException {
+        files.limit(files.used() + (35 << 20));
+        store.saveCheckpoint(target -> {
+            target.write(new byte[2 << 20]);
+            assertThat(Snapshots.file(directory, 1)).exists();
+            target.write(new byte[2 << 20]);
+            assertThat(Snapshots.file(directory, 1)).doesNotExist();
+        });
+        assertThat(indexes()).containsExactly(2L);
+    }
+
+    @Test
+    void aCheckpointThatHasGrownByHalfFitsWithoutTheFallback() throws IOException {
+        files.limit(files.used() + SIZE * 6L / 10);
+        byte[] grown = state(SIZE * 3 / 2);
+        store.saveCheckpoint(target -> target.write(grown));
+        assertCheckpointIs(grown);
+    }
+
+    @Test
+    void aWriteThatFindsTheDiskFullGoesOnWithoutTheFallback() throws IOException {
+        files.limit(Long.MAX_VALUE);
+        store.saveCheckpoint(target -> {
+            target.write(STATE, 0, 1000);
+            files.limit(files.used() + 1234); // another program has filled the disk
+            target.write(STATE, 1000, SIZE - 1000);
+        });
+        assertCheckpointIs(STATE);
+        assertThat(indexes()).containsExactly(2L);
+    }
+
+    private void assertCheckpointIs(byte[] expected) throws IOException {
+        try (InputStream saved = store.openCheckpoint().orElseThrow()) {
+            assertThat(Arrays.mismatch(saved.readAllBytes(), expected)).isEqualTo(-1);
+        }
+    }
+
+    @Test
+    void theLatestSnapshotStaysEvenIfTheCheckpointDoesNotFit() throws IOException {
+        assertThatThrownBy(() -> store.saveCheckpoint(target -> target.write(state(2 * SIZE))))
+                .hasMessageContaining("No space");
+        assertThat(indexes()).containsExactly(2L);
+        assertThat(store.openCheckpoint()).isEmpty();
+    }
+
+    @Test
+    void aCheckpointThatFailsForAnotherReasonLeavesTheFallback() throws IOException {
+        files.limit(Long.MAX_VALUE);
+        List<OutputStream> closed = new ArrayList<>();
+        store.saveCheckpoint(closed::add);
+        assertThatThrownBy(() -> closed.get(0).write(STATE)).isInstanceOf(ClosedChannelException.class);
+        assertThat(indexes()).containsExactly(2L, 1L);
     }
 
     @Test
