@@ -105,6 +105,9 @@ public final class Session implements AutoCloseable {
      * method waits earlier, so that other clients are still served: it keeps about a second of work pending, but at
      * least 64 commands.
      *
+     * <p>Do not call it while you hold a lock that {@code apply} or a callback takes: it can wait after 64 commands,
+     * which then never complete, so it deadlocks. Use {@link #propose(Bytes)} under such a lock.
+     *
      * @throws InterruptedException if the thread is interrupted while it waits; the command is not proposed
      * @throws IllegalStateException on a thread that runs callbacks of the node or client
      */

@@ -59,6 +59,9 @@ public final class TypedClient<C, Q, R> implements AutoCloseable {
      * Blocks until there is a session whose queue has capacity for the command, then proposes it. See
      * {@link Session#proposeWhenRoom}. Stop a bulk load at the first future that fails: after an expiry, later commands
      * go into a new session.
+     *
+     * <p>It can wait after 64 commands, so it deadlocks under a lock that {@code apply} or a callback takes. Use
+     * {@link #propose(Object)} under such a lock.
      */
     public CompletableFuture<R> proposeWhenRoom(C command) throws InterruptedException {
         return result(sessions.proposeWhenRoom(protocol.command(command)));
