@@ -58,6 +58,8 @@ module io.raftkit.core {
             io.raftkit.server;
     exports io.raftkit.runtime.state to
             io.raftkit.coordination.spring;
+    exports io.raftkit.shapes to
+            io.raftkit.coordination;
     exports io.raftkit.typed.state to
             io.raftkit.snapshot;
     exports io.raftkit.store to

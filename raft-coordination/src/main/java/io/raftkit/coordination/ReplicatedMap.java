@@ -2,6 +2,7 @@ package io.raftkit.coordination;
 
 import io.raftkit.Consistency;
 import io.raftkit.model.Bytes;
+import io.raftkit.shapes.StoredScope;
 import io.raftkit.typed.Codec;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -30,6 +31,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Values are read without the fields that the codec does not know, so {@code get} followed by {@code put} drops the
  * fields of another release. {@link #replace(String, Object, Object)} fails instead.
+ *
+ * <p>A JSON value is refused with {@link IllegalArgumentException} if a field looks renamed: a record has an unknown
+ * field whose value is not null, zero, false or empty, and lacks a known field of the same JSON type. A known field
+ * with a custom format matches every type. Name the old field in {@code @JsonAlias} if you have renamed it, and
+ * otherwise in {@code @JsonIgnoreProperties}. A rename stays silent if the new field has {@code @Since} or is omitted
+ * when null, if its record has a custom format, or if your own mapper or annotation ignores all unknown fields.
+ *
+ * <p>A write that cannot decode the former value throws although it was applied. The message says so; if the codec
+ * throws another class than {@code IllegalArgumentException}, a suppressed exception does.
  *
  * @param <V> the type of the values; keys are strings
  */
@@ -164,12 +174,12 @@ public final class ReplicatedMap<V> {
         return stored(answer).flatMap(bytes -> Optional.of(decode(bytes)));
     }
 
-    /** Ignores fields that only another release of the application knows. */
+    /** Ignores fields that only another release of the application knows, unless they look renamed. */
     private V decode(Bytes stored) {
         try {
             return codec.decode(stored);
         } catch (IllegalArgumentException unknownField) {
-            return codec.decodeEarlier(stored);
+            return StoredScope.read(() -> codec.decodeEarlier(stored));
         }
     }
 
@@ -307,12 +317,16 @@ public final class ReplicatedMap<V> {
     private Optional<V> former(Bytes written) {
         try {
             return value(written.slice(1));
-        } catch (IllegalArgumentException e) {
-            String message = "the change was applied, but the former value cannot be decoded: " + e.getMessage();
-            // The application may catch a subclass that its codec throws.
-            throw isDone(written) && e.getClass() == IllegalArgumentException.class
-                    ? new IllegalArgumentException(message, e)
-                    : e;
+        } catch (RuntimeException e) {
+            if (isDone(written)) {
+                String applied = "the change was applied, but the former value cannot be decoded";
+                if (e.getClass() == IllegalArgumentException.class) {
+                    throw new IllegalArgumentException(applied + ": " + e.getMessage(), e);
+                }
+                // The application may catch the class that its codec throws.
+                e.addSuppressed(new IllegalArgumentException(applied));
+            }
+            throw e;
         }
     }
 

@@ -33,6 +33,9 @@ class ChangedCodecTest {
             if (encoded.toUtf8().equals("?")) {
                 throw new IllegalArgumentException("not a number");
             }
+            if (encoded.toUtf8().equals("!")) {
+                throw new IllegalStateException("not a number");
+            }
             return Integer.valueOf(encoded.toUtf8().replaceAll(",.*", ""));
         }
     }
@@ -124,9 +127,18 @@ class ChangedCodecTest {
     }
 
     @Test
-    void exceptionOfTheCodecKeepsItsClass() {
+    void exceptionOfTheCodecKeepsItsClassAndSaysThatTheWriteWasApplied() {
         machines.get(earlier.putAsync("k", "six"));
+        machines.get(earlier.putAsync("other", "!"));
 
-        assertThatThrownBy(() -> machines.get(map.putAsync("k", 8))).hasCauseInstanceOf(NumberFormatException.class);
+        assertThatThrownBy(() -> machines.get(map.putIfAbsentAsync("k", 8)))
+                .cause()
+                .hasNoSuppressedExceptions();
+        assertThatThrownBy(() -> machines.get(map.putAsync("k", 8)))
+                .hasCauseInstanceOf(NumberFormatException.class)
+                .hasStackTraceContaining("was applied");
+        assertThatThrownBy(() -> machines.get(map.removeAsync("other")))
+                .hasCauseInstanceOf(IllegalStateException.class)
+                .hasStackTraceContaining("was applied");
     }
 }

@@ -191,6 +191,15 @@ final class Format<T> {
         });
     }
 
+    /** The JSON type in which the mapper writes a simple value. */
+    Tree.Token tokenOf(Object value) {
+        try {
+            return mapper.parse(mapper.write(value.getClass(), value)).token();
+        } catch (JsonFailure e) {
+            throw unwritable(e.getMessage(), e.getCause());
+        }
+    }
+
     /**
      * Refuses a new command if decoding it as {@code value} has dropped a field, or truncated a number such as 5.99.
      */

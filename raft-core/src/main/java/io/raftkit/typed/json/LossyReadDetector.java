@@ -7,10 +7,13 @@ import io.raftkit.shapes.Schema.Node;
 import io.raftkit.shapes.Schema.Part;
 import io.raftkit.shapes.Schema.Role;
 import io.raftkit.typed.json.Tree.Token;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -26,7 +29,7 @@ final class LossyReadDetector {
     private final Schema own;
     private final Set<Change> found = new LinkedHashSet<>();
     private final Set<String> fractions = new LinkedHashSet<>();
-    private final Set<SnapshotFields.Unknown> unknown = new LinkedHashSet<>();
+    private final Map<SnapshotFields.Unknown, List<Tree>> unknown = new LinkedHashMap<>();
     private final IdentityHashMap<Node, Set<String>> seen = new IdentityHashMap<>();
 
     LossyReadDetector(Tree value, Schema reader, Schema own) {
@@ -45,7 +48,11 @@ final class LossyReadDetector {
     }
 
     Set<SnapshotFields.Unknown> unknown() {
-        return unknown;
+        return unknown.keySet();
+    }
+
+    List<Tree> valuesOf(SnapshotFields.Unknown field) {
+        return unknown.getOrDefault(field, List.of());
     }
 
     /** Whether any JSON object of this type in the examined value has the field. */
@@ -131,7 +138,8 @@ final class LossyReadDetector {
             if (i != tag) {
                 field(child, type, mine);
                 if (part == null && child.token() != Token.NULL) {
-                    unknown.add(new SnapshotFields.Unknown(type, child.name(), child.isEmpty()));
+                    var field = new SnapshotFields.Unknown(type, child.name(), child.isEmpty());
+                    unknown.computeIfAbsent(field, any -> new ArrayList<>()).add(child);
                 }
             }
         }

@@ -4,6 +4,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
 import io.raftkit.shapes.Described;
 import io.raftkit.shapes.SnapshotScope;
+import io.raftkit.shapes.StoredScope;
 import io.raftkit.typed.Codec;
 import io.raftkit.typed.json.Format.Read;
 import java.lang.reflect.Type;
@@ -227,9 +228,13 @@ public final class MappedCodec<T> implements Codec<T> {
         if (CommandScope.isEntered()) {
             return strict().read(encoded, ignoresUnknown);
         }
-        return either(
+        Read<T> read = either(
                 () -> strict().read(encoded, ignoresUnknown),
                 () -> either(() -> lenient().read(encoded, false), () -> new Read<>(decodeLegacy(encoded), 0, false)));
+        if (ignoresUnknown && StoredScope.isEntered()) {
+            RenamedFields.refuse(strict(), encoded, () -> write(read.value()));
+        }
+        return read;
     }
 
     @Override

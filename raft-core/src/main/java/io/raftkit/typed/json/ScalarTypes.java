@@ -56,6 +56,20 @@ final class ScalarTypes {
         return isKnown ? new Node(Kind.SCALAR, name, detail, Map.of()) : null;
     }
 
+    /** A value with the same JSON type as this scalar. The mapper decides whether a time is a number or a text. */
+    static Object example(Node type) {
+        String name = values(type);
+        for (Scalar<?> each : Scalar.ALL) {
+            if (each.type().getSimpleName().equals(name)) {
+                return each.exampleValue();
+            }
+        }
+        if (isWhole(type) || EXACT_BITS.containsKey(name)) {
+            return 1;
+        }
+        return name.equals("boolean") ? true : "text";
+    }
+
     static boolean isPrimitive(Node type) {
         return type.kind() == Kind.SCALAR && !type.detail().endsWith("?");
     }

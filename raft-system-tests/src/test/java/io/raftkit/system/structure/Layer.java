@@ -77,7 +77,7 @@ record Layer(String packages, List<Layer> mayUse) {
             METRICS,
             LIBRARIES);
     static final Layer COORDINATION =
-            layer("coordination", SERVER, MODEL, ERROR, SPI, SESSION, API, TYPED, NETTY, MAPDB, SNAPSHOT);
+            layer("coordination", SERVER, MODEL, ERROR, SPI, SHAPES, SESSION, API, TYPED, NETTY, MAPDB, SNAPSHOT);
     static final Layer STARTER =
             layer("coordination.spring..", MODEL, ERROR, SPI, RUNTIME, API, TYPED, NETTY, CLIENT, SERVER, COORDINATION);
     static final Layer CLI = layer(
