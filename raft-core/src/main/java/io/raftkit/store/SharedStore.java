@@ -191,8 +191,8 @@ public final class SharedStore implements RiskSource {
                 markLater();
             } catch (NoSpaceException e) {
                 throw new StorageException(
-                        "the replica of group " + group + " cannot be " + verb + ": the disk of the log is full ("
-                                + e.getMessage() + "). Free space on it, and try again",
+                        "the replica of group " + group + " cannot be " + verb + ": the log cannot grow ("
+                                + e.getMessage() + "). If its disk is full, free space on it, and try again",
                         e);
             } catch (IOException | RuntimeException | Error e) {
                 throw fail(e);

@@ -224,6 +224,22 @@ class LargeStateTest {
         assertThat(returned.status().snapshotIndex() == last).isEqualTo(fetches);
     }
 
+    @Test
+    void oneStallDoesNotCountAsALongReplay() {
+        commandNanos = 1;
+        begin(RaftConfig.builder().trailingBytes(1 << 20), 900_000);
+        long first = cluster.leader().status().lastApplied();
+        proposeInTurns(1000);
+        commandNanos = 60_000_000_000L;
+        propose(0, 1);
+        commandNanos = 1;
+        proposeInTurns(11_000);
+
+        snapshot();
+
+        assertThat(cluster.leader().status().firstIndex()).isLessThanOrEqualTo(first + 1);
+    }
+
     private void proposeInTurns(int commands) {
         for (int done = 0; done < commands; done += 500) {
             propose(0, 500);

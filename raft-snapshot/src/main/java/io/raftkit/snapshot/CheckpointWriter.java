@@ -22,6 +22,7 @@ final class CheckpointWriter {
     private static final Pattern FULL = Pattern.compile("(?i)\\b(space|quota)\\b");
 
     private final SnapshotFiles files;
+    private final long minFreeBytes;
     private final Runnable deleteFallback;
     private boolean hasFallback = true;
 
@@ -30,8 +31,10 @@ final class CheckpointWriter {
 
     private long unmeasuredBytes;
 
-    CheckpointWriter(SnapshotFiles files, Runnable deleteFallback) {
+    /** A small state needs only the reserve of a snapshot, so that it keeps its fallback on a small volume. */
+    CheckpointWriter(SnapshotFiles files, long reserveBytes, Runnable deleteFallback) {
         this.files = files;
+        this.minFreeBytes = Math.min(MIN_FREE_BYTES, reserveBytes);
         this.deleteFallback = deleteFallback;
     }
 
@@ -80,7 +83,7 @@ final class CheckpointWriter {
         } catch (IOException | UnsupportedOperationException e) {
             // The free space is unknown, so only a failed write reveals a full disk.
         }
-        return freeBytes < MIN_FREE_BYTES;
+        return freeBytes < minFreeBytes;
     }
 
     private void makeRoom() {

@@ -91,14 +91,23 @@ class SmallVolumeTest {
 
     @Test
     void aCheckpointDisplacesTheFallbackOnceLessThan32MiBAreFree() throws IOException {
+        files.limit(Long.MAX_VALUE);
+        take(store, 3, state(40 << 20));
         files.limit(files.used() + (35 << 20));
         store.saveCheckpoint(target -> {
             target.write(new byte[2 << 20]);
-            assertThat(Snapshots.file(directory, 1)).exists();
+            assertThat(Snapshots.file(directory, 2)).exists();
             target.write(new byte[2 << 20]);
-            assertThat(Snapshots.file(directory, 1)).doesNotExist();
+            assertThat(Snapshots.file(directory, 2)).doesNotExist();
         });
-        assertThat(indexes()).containsExactly(2L);
+        assertThat(indexes()).containsExactly(3L);
+    }
+
+    @Test
+    void aSmallStateKeepsItsFallbackOnASmallVolume() throws IOException {
+        files.limit(files.used() + (25 << 20));
+        store.saveCheckpoint(target -> target.write(STATE));
+        assertThat(indexes()).containsExactly(2L, 1L);
     }
 
     @Test

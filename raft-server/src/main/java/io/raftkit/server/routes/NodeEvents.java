@@ -31,7 +31,8 @@ public final class NodeEvents implements NodeListener {
     private static final String REMOVED =
             "this node was removed from the cluster and does not know its current members."
                     + " To add it again, start it with an empty data directory and {join}";
-    private static final String DISK_FULL = "the disk of the log is full: while this node leads, it refuses writes";
+    private static final String DISK_FULL =
+            "the disk of the log is full, or the log cannot create a file: while this node leads, it refuses writes";
 
     /** The texts that differ between a standalone node and a group of a host. */
     private record Advice(String removed, String listsDiffer, Function<Configuration, String> howToJoin) {}
