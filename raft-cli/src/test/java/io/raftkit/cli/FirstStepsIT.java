@@ -53,6 +53,21 @@ class FirstStepsIT {
         server.stop(0);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"app_kv_1:8001", "http://app_kv_1", "1=https://kv.app_default:8001/ui"})
+    void anUnderscoreInTheHostNameIsNamedAsTheCause(String given) {
+        Tool result = Tool.run("status", "--server", given);
+
+        assertThat(result.exitCode()).isNotZero();
+        assertThat(result.output()).contains("a host name with an underscore", "alias", "--client");
+    }
+
+    @Test
+    void anUnderscoreInThePathIsNotBlamed() {
+        assertThat(Tool.run("status", "--server", "localhost:99999/my_proxy").output())
+                .contains("expected host:port");
+    }
+
     private void assertRuns(String command, int exitCode, String output) {
         Tool result = Tool.run(Stream.of((command + " --server " + address).split(" "))
                 .map(word ->

@@ -21,6 +21,8 @@ final class HttpLink {
     /** The path of a live page. Any other path stays, because it may be the prefix of a reverse proxy. */
     private static final Pattern PAGE = Pattern.compile("(/groups/[^/]+)?/ui/?([?#].*)?$");
 
+    private static final Pattern UNDERSCORE_IN_HOST = Pattern.compile("[A-Za-z0-9.-]*_[\\w.-]*(:|/|$)");
+
     private static final int MAX_PORT = 65535;
     private static final int HTTPS_PORT = 443;
 
@@ -85,6 +87,10 @@ final class HttpLink {
             }
         } catch (IllegalArgumentException e) {
             // Reported below, like any other malformed address.
+        }
+        if (UNDERSCORE_IN_HOST.matcher(server).lookingAt()) {
+            throw new IOException("--server " + server + ": Java's HTTP client refuses a host name with an underscore."
+                    + " Give the host an alias without one, or name its client port with --client");
         }
         throw new IOException("--server " + server + ": expected host:port, or https://host:port");
     }
