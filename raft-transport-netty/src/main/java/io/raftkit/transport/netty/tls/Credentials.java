@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
+import javax.security.auth.x500.X500Principal;
 
 /**
  * A server's certificate and key, and the authorities that it trusts. They are checked when they are read, so that an
@@ -62,6 +63,24 @@ public record Credentials(
                 trust,
                 authorities == null ? Set.of() : Set.copyOf(List.of(authorities)),
                 List.of());
+    }
+
+    /**
+     * Throws an explanation if the order of the chain may have caused {@code failure}. The order is not checked in
+     * advance, because some key stores and TLS providers accept any.
+     */
+    static void blameOrder(List<X509Certificate> chain, Exception failure) throws CertificateException {
+        for (int i = 1; i < chain.size(); i++) {
+            X500Principal issuer = chain.get(i - 1).getIssuerX500Principal();
+            X500Principal next = chain.get(i).getSubjectX500Principal();
+            if (!issuer.equals(next)) {
+                throw new CertificateException(
+                        "the certificate chain is in the wrong order: certificate " + i + " is issued by " + issuer
+                                + ", but certificate " + (i + 1) + " is " + next + ". Put the key's own certificate"
+                                + " first, and each issuer directly after the certificate that it has signed",
+                        failure);
+            }
+        }
     }
 
     static TrustManagerFactory trusting(List<X509Certificate> authorities)

@@ -20,8 +20,13 @@ public record PemFiles(Path certificates, Path key, Path trust) implements Crede
     @Override
     public Credentials read(NodeId self) throws IOException, GeneralSecurityException {
         List<X509Certificate> chain = Pem.certificates("the certificate", Pem.read(certificates));
-        PrivateKey parsed = Pem.key(Pem.read(key), chain.get(0).getPublicKey());
-        return Credentials.of(chain, parsed, Credentials.trusting(Pem.certificates("the trust", Pem.read(trust))));
+        try {
+            PrivateKey parsed = Pem.key(Pem.read(key), chain.get(0).getPublicKey());
+            return Credentials.of(chain, parsed, Credentials.trusting(Pem.certificates("the trust", Pem.read(trust))));
+        } catch (GeneralSecurityException e) {
+            Credentials.blameOrder(chain, e);
+            throw e;
+        }
     }
 
     @Override

@@ -31,11 +31,13 @@ public record TlsContexts(SslContext accepting, SslContext dialling, X509TrustMa
             server.trustManager(new ClientTrust(
                     Credentials.manager(trust), Credentials.manager(Credentials.trusting(credentials.ofClients()))));
         }
-        return build(
-                openSsl,
-                server,
-                SslContextBuilder.forClient().keyManager(credentials.key(), credentials.chain()),
-                trust);
+        SslContextBuilder client = SslContextBuilder.forClient().keyManager(credentials.key(), credentials.chain());
+        try {
+            return build(openSsl, server, client, trust);
+        } catch (TransportException e) {
+            Credentials.blameOrder(credentials.chain(), e);
+            throw e;
+        }
     }
 
     /**

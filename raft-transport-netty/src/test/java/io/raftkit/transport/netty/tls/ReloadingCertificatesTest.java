@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.netty.pkitesting.CertificateBuilder.Algorithm;
 import io.netty.pkitesting.X509Bundle;
 import io.raftkit.error.TransportException;
 import io.raftkit.model.NodeId;
@@ -24,10 +25,13 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import javax.net.ssl.KeyManagerFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Certificates from files: which ones are refused at start, and when new ones are used. */
 @Tag("full")
@@ -92,6 +96,19 @@ class ReloadingCertificatesTest {
         assertRefused("the trust file holds no certificate");
         write("trust.pem", "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----");
         assertRefused("the trust file is not PEM");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ecp256, 102", "rsa2048, 102", "ecp256, 210", "ecp256, 021"})
+    void aMisorderedChainIsNamedAtStartAndAtRenewal(Algorithm ofIntermediate, String order) throws Exception {
+        X509Bundle own = AUTHORITY.throughIntermediate("n1", ofIntermediate);
+        ReloadingCertificates running = read(own);
+        String[] path = (own.getCertificatePathPEM() + AUTHORITY.pem()).split("(?=-----BEGIN)", -1);
+        write("node.pem", order.chars().mapToObj(digit -> path[digit - '0']).collect(Collectors.joining()));
+
+        assertRefused("the certificate chain is in the wrong order: certificate 1 is issued by");
+        running.reload();
+        assertThat(warnings).singleElement().asString().contains("wrong order", "the previous ones stay in use");
     }
 
     @Test

@@ -45,6 +45,20 @@ public final class TestCertificates {
         return signed(node, Instant.now().minus(DAY), Instant.now().plus(DAY.multipliedBy(10)));
     }
 
+    /** A valid certificate for the node, whose path leads through an intermediate authority. */
+    X509Bundle throughIntermediate(String node, CertificateBuilder.Algorithm ofIntermediate) throws Exception {
+        X509Bundle intermediate = new CertificateBuilder()
+                .algorithm(ofIntermediate)
+                .subject("CN=intermediate")
+                .setIsCertificateAuthority(true)
+                .buildIssuedBy(authority);
+        return new CertificateBuilder()
+                .ecp256()
+                .subject("CN=node")
+                .addSanDnsName(node)
+                .buildIssuedBy(intermediate);
+    }
+
     /** A valid certificate for the node and a given key. */
     X509Bundle of(String node, PublicKey key) {
         try {
