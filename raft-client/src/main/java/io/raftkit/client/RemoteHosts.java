@@ -106,9 +106,14 @@ public final class RemoteHosts {
         Frame request = Frame.request(Kind.GROUPS, Bytes.EMPTY);
         return RequestFuture.map(HostCensus.take(calls, request, HostReports::decode), census -> {
             Map<NodeId, HostReport> reports = new TreeMap<>(census.answers());
-            census.failures().forEach((id, reason) -> reports.put(id, new HostReport(id, "", List.of(), reason)));
+            census.failures(RemoteHosts::sharesGroup)
+                    .forEach((id, reason) -> reports.put(id, new HostReport(id, "", List.of(), reason)));
             return List.copyOf(reports.values());
         });
+    }
+
+    private static boolean sharesGroup(HostReport host, NodeId other) {
+        return host.replicas().stream().anyMatch(replica -> replica.members().contains(other));
     }
 
     /**

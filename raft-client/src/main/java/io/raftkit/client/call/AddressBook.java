@@ -30,6 +30,9 @@ public final class AddressBook {
     /** For each reporting host, the peers that it has listed without a client address, because it knows none yet. */
     private final Map<Endpoint, List<NodeId>> awaited = new HashMap<>();
 
+    /** For each connected host, the hosts in its latest report. */
+    private final Map<Endpoint, List<NodeId>> reported = new HashMap<>();
+
     private volatile List<Endpoint> learned = List.of();
     private final CompletableFuture<Void> firstHost = new CompletableFuture<>();
 
@@ -93,6 +96,7 @@ public final class AddressBook {
         List<NodeId> silent = new ArrayList<>(peers.members());
         peers.addresses().forEach(peer -> silent.remove(peer.id()));
         awaited.put(source, silent);
+        reported.put(source, peers.members());
         learned = named.values().stream()
                 .flatMap(each -> each.values().stream())
                 .distinct()
@@ -104,6 +108,23 @@ public final class AddressBook {
     /** Called when the connection to a host has ended. Stops waiting for the peer addresses that this host lacked. */
     void lost(Endpoint host) {
         awaited.remove(host);
+        reported.remove(host);
+    }
+
+    /**
+     * Whether a host was learned from another host, is not connected, and is in no current report, so that a new client
+     * would not know it. Its address is kept and dialled: a live host also drops out of the reports when the hosts that
+     * share no group with it restart.
+     */
+    boolean isForgotten(NodeId host) {
+        return !reported.isEmpty()
+                && listed.stream().noneMatch(each -> each.id().equals(host))
+                && named.entrySet().stream()
+                        .anyMatch(each -> !each.getKey().id().equals(host)
+                                && each.getValue().containsKey(host))
+                && reported.entrySet().stream()
+                        .noneMatch(each -> each.getKey().id().equals(host)
+                                || each.getValue().contains(host));
     }
 
     /**

@@ -154,6 +154,11 @@ public final class GroupAttachment {
         return hasFailed() && remedy == asked;
     }
 
+    /** Whether this host seems to be replaced: it does not answer, and the other hosts have forgotten it. */
+    boolean isReplaced() {
+        return !needs(Remedy.RIGHT_TOKEN) && servers.client().addresses().isForgotten(server.id());
+    }
+
     /** Why this server is not usable. Failures older than {@code requestTimeout} are not reported. */
     Optional<String> problem() {
         if (isOpen() && servers.choice().isOpen() && !cluster.equals(ClusterId.NONE)) {

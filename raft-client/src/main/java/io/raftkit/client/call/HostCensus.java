@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 
 /**
@@ -30,6 +31,7 @@ public final class HostCensus<T> {
     private final Set<GroupAttachment> asked = new HashSet<>();
     private final Map<NodeId, T> answers = new TreeMap<>();
     private final Map<NodeId, String> failures = new TreeMap<>();
+    private final Set<NodeId> replaced = new HashSet<>();
     private boolean isRefusedByAll = true;
     private int pending;
 
@@ -57,9 +59,16 @@ public final class HostCensus<T> {
         return answers;
     }
 
-    /** The hosts that have answered at none of their addresses, each with the reason. */
-    public Map<NodeId, String> failures() {
-        return failures;
+    /**
+     * The hosts that have answered at none of their addresses, each with the reason. Omits a host that
+     * {@linkplain GroupAttachment#isReplaced seems to be replaced}, unless {@code mentions} finds it in an answer.
+     */
+    public Map<NodeId, String> failures(BiPredicate<T, NodeId> mentions) {
+        Map<NodeId, String> missed = new TreeMap<>(failures);
+        missed.keySet()
+                .removeIf(id ->
+                        replaced.contains(id) && answers.values().stream().noneMatch(each -> mentions.test(each, id)));
+        return missed;
     }
 
     private void askNewHosts() {
@@ -77,6 +86,9 @@ public final class HostCensus<T> {
         if (isAwaiting && servers.nanoTime() - deadline < 0) {
             servers.schedule(Router.CHECK_INTERVAL, this::askNewHosts);
         } else {
+            asked.stream()
+                    .filter(GroupAttachment::isReplaced)
+                    .forEach(host -> replaced.add(host.server().id()));
             servers.client().deliver(this::finish);
         }
     }

@@ -47,7 +47,11 @@ public final class PortHosts implements HostsOfClient.WithBackups {
         Frame request = new Frame(Frame.Kind.GROUPS, 0, Requests.FACTS, "", Bytes.EMPTY);
         return RequestFuture.map(
                 HostCensus.take(calls, request, PortHosts::facts),
-                census -> Survey.of(census.answers().values(), census.failures()));
+                census -> Survey.of(census.answers().values(), census.failures(PortHosts::knows)));
+    }
+
+    private static boolean knows(HostFacts host, NodeId other) {
+        return host.context().others().contains(other);
     }
 
     /** Decodes the answer. A host before 0.4.0 sends a binary report instead of facts; its first byte is zero. */

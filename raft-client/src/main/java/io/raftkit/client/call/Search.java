@@ -48,6 +48,7 @@ final class Search {
         }
         List<GroupAttachment> others = list.all().stream()
                 .filter(each -> !denying.contains(each.server().id()))
+                .filter(each -> !each.isReplaced() || mayHaveHadGroup(servers, each))
                 .toList();
         List<NodeId> awaited = servers.client().addresses().withoutAddress();
         String asked = denying.size() > MAX_NAMED
@@ -69,6 +70,13 @@ final class Search {
                 && denying.size() > others.size()
                 && others.stream().noneMatch(each -> each.isOpen() || each.needs(Remedy.WAIT));
         return new Verdict("the group " + servers.group() + " is not at " + asked + "; " + problems, false, isUnlikely);
+    }
+
+    /** Whether the client has used the group, and the host was a member or the members are no longer known. */
+    private static boolean mayHaveHadGroup(Servers servers, GroupAttachment host) {
+        return servers.cluster().equals(ClusterId.NONE)
+                ? !servers.index().cluster().equals(ClusterId.NONE)
+                : servers.list().members().contains(host);
     }
 
     private static String advice(Servers servers) {
