@@ -3,10 +3,12 @@ package io.raftkit.server;
 import io.raftkit.model.Endpoint;
 import io.raftkit.transport.netty.HostPort;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -14,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Distinguishes members that are not started yet from running members that this node cannot reach. In the first case a
@@ -90,16 +93,25 @@ final class AbsentMembers {
     }
 
     private static boolean listens(Endpoint member) {
-        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+        try {
             HostPort address = HostPort.parse(member.address());
-            socket.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_MILLIS);
+            return Stream.of(InetAddress.getAllByName(address.host()))
+                    .anyMatch(each -> listens(new InetSocketAddress(each, address.port())));
+        } catch (UnknownHostException | IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    private static boolean listens(InetSocketAddress address) {
+        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+            socket.connect(address, CONNECT_MILLIS);
             socket.setSoTimeout(SILENCE_MILLIS);
             try {
                 return socket.getInputStream().read() >= 0;
             } catch (SocketTimeoutException staysOpen) {
                 return true;
             }
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException e) {
             return false;
         }
     }

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Reaches servers through a load balancer: an address without a node id, where each connection may reach a different
  * server. The rest of the client sees ordinary servers, such as {@code n2=balancer:7100}. While one of them lacks a
  * connection, this class dials repeatedly, and gives each connection to the server that has answered it. If the
- * balancer does not lead to a server, the server's own address is tried last.
+ * balancer does not lead to a server, the server's own address is tried last. A name with several IP addresses works
+ * like a balancer, because the attempts begin with each of them in turn.
  *
  * <p>Until servers are found, an endpoint with the id {@link #ANY} stands for them. Used on the event loop.
  */
@@ -75,7 +76,7 @@ public final class Balancer {
 
     private CompletableFuture<String> token = CompletableFuture.completedFuture("");
     private long dialledAt = System.nanoTime();
-    private int turn;
+    private long dials;
 
     Balancer(Connections client, List<Endpoint> listed) {
         this.client = client;
@@ -193,10 +194,11 @@ public final class Balancer {
     }
 
     private void dial(NodeId guess) {
-        turn = (turn + 1) % addresses.size();
+        int turn = (int) (dials++ / addresses.size());
+        String address = addresses.get((int) (dials % addresses.size()));
         dialledAt = System.nanoTime();
         token = client.tokenAfter(token);
-        ClientChannel attempt = new ClientChannel(null, new Endpoint(guess, addresses.get(turn)), client);
+        ClientChannel attempt = new ClientChannel(null, new Endpoint(guess, address), turn, client);
         latest = attempt;
         attempt.open(token);
         client.schedule(STAGGER, () -> goOnAfter(attempt));

@@ -2,7 +2,9 @@ package io.raftkit.client.call;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.ImmediateEventExecutor;
 import io.netty.util.concurrent.Promise;
 import io.raftkit.client.protocol.Frame;
@@ -13,7 +15,9 @@ import io.raftkit.model.GroupId;
 import io.raftkit.spi.CallbackThreads;
 import io.raftkit.transport.netty.tls.ConnectionSecurity;
 import io.raftkit.transport.netty.tls.PlainText;
+import io.raftkit.transport.netty.wire.Connector;
 import io.raftkit.transport.netty.wire.TransportLog;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -23,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -98,6 +101,14 @@ public final class Connections {
 
     Bootstrap bootstrap() {
         return threads.bootstrap();
+    }
+
+    /** Connects as {@link Connector#connect} does. Closing the client ends the attempt. On the event loop. */
+    @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
+    Future<Channel> connect(Bootstrap socket, InetSocketAddress target, int turn, ChannelHandler handler) {
+        var attempt = threads.connector().connect(socket, security::dialling, target, turn, handler);
+        scheduled.add(attempt);
+        return attempt.addListener(scheduled::remove);
     }
 
     Balancer balancer() {

@@ -42,6 +42,9 @@ final class HostConnection {
     private long mayDialAt = System.nanoTime();
     private boolean isDialDue;
 
+    /** Counts failed handshakes. Each moves on to the next IP address of a name, since another server may have one. */
+    private int turn;
+
     /** The last request number. Shared by all groups, so that a late reply to an earlier attachment matches no call. */
     private long lastNumber;
 
@@ -123,7 +126,7 @@ final class HostConnection {
 
     void dialAt(Endpoint address) {
         token = client.tokenAfter(token);
-        channel = new ClientChannel(this, address, client);
+        channel = new ClientChannel(this, address, turn, client);
         channel.open(token);
     }
 
@@ -275,6 +278,7 @@ final class HostConnection {
         boolean wasServing = hasGroups() || attached.values().stream().anyMatch(GroupAttachment::isOpen);
         boolean wasHost = hasGroups();
         boolean isUnreachable = channel != null && channel.isUnreachable();
+        turn += channel != null && channel.lacksWelcome() ? 1 : 0;
         channel = null;
         isLate = true;
         mayDialAt = System.nanoTime() + PAUSE.toNanos();

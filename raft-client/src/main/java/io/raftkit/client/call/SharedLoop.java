@@ -4,7 +4,7 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftkit.client.protocol.Mailbox;
-import io.raftkit.transport.netty.wire.BackgroundResolver;
+import io.raftkit.transport.netty.wire.Connector;
 import io.raftkit.transport.netty.wire.Sockets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ final class SharedLoop {
     private final Sockets sockets = Sockets.forClients(1, SharedLoop::newLoopThread);
     private final EventLoop loop = sockets.group().next();
     private final Mailbox<Runnable> sends = new Mailbox<>(loop, batch -> batch.forEach(Runnable::run));
-    private final BackgroundResolver resolver = new BackgroundResolver(new DefaultThreadFactory(NAME + "-dns", true));
+    private final Connector connector = new Connector(loop, new DefaultThreadFactory(NAME + "-dns", true));
     private final Set<Thread> workers = ConcurrentHashMap.newKeySet();
     private final ExecutorService pool = new ThreadPoolExecutor(
             0,
@@ -61,7 +61,11 @@ final class SharedLoop {
     }
 
     Bootstrap bootstrap() {
-        return new Bootstrap().group(loop).channelFactory(sockets.connecting()).resolver(resolver);
+        return new Bootstrap().group(loop).channelFactory(sockets.connecting());
+    }
+
+    Connector connector() {
+        return connector;
     }
 
     /** Runs a task on the event loop after those before it, or on this thread if the loop has ended. */
@@ -185,7 +189,7 @@ final class SharedLoop {
     }
 
     void shutDown() {
-        resolver.close();
+        connector.close();
         var unused = sockets.group().shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS);
         pool.shutdown();
     }

@@ -54,6 +54,7 @@ final class Acceptor extends ChannelInitializer<Channel> {
     private final Map<Channel, InetAddress> handshaking = new LinkedHashMap<>();
 
     private int open;
+    private boolean hasWelcomed;
 
     private record Sender(Channel channel, Hello hello) {
         boolean isSameAs(Hello other) {
@@ -193,6 +194,8 @@ final class Acceptor extends ChannelInitializer<Channel> {
     /** Registers the connection of a server after the handshake, and closes its older connection. */
     void welcomed(Hello hello, Channel channel) {
         handshaking.remove(channel);
+        hasWelcomed = true;
+        context.log().resolved(LoopbackWatch.SUBJECT);
         NodeId from = hello.from().id();
         Sender sender = new Sender(channel, hello);
         Sender older = (hello.isBulk() ? bulkSenders : senders).put(from, sender);
@@ -206,6 +209,11 @@ final class Acceptor extends ChannelInitializer<Channel> {
         if (!hello.isBulk()) {
             listener.connected(hello.from());
         }
+    }
+
+    /** Whether any server has connected since the start. */
+    boolean hasWelcomed() {
+        return hasWelcomed;
     }
 
     /** The client address of a connected server, if it has advertised one. Thread-safe. */

@@ -24,15 +24,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * A {@link Transport} over TCP. Each server connects to every other member; the package description has the details.
  *
- * <p>Addresses of members are {@code host:port}. Host names are looked up at each attempt to connect. By default the
- * transport listens on the host of the server's own address, not on all interfaces.
+ * <p>Addresses of members are {@code host:port}. Host names are looked up at each attempt to connect, and all their
+ * addresses are tried. By default the transport listens on the host of the server's own address, not on all interfaces.
  *
  * <p>Without {@link NettyOptions#tls} the transport only uses loopback addresses, unless the options allow
  * {@linkplain NettyOptions#plainText plain text} because the network is trusted.
  */
 public final class NettyTransport implements Transport, RiskSource {
     private final NettyOptions options;
-    private final UnaryOperator<HostPort> listenAddress;
+    private final @Nullable UnaryOperator<HostPort> listenAddress;
     private final AtomicBoolean started = new AtomicBoolean();
     private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -41,7 +41,7 @@ public final class NettyTransport implements Transport, RiskSource {
 
     private volatile @Nullable RunningTransport running;
 
-    private NettyTransport(NettyOptions options, UnaryOperator<HostPort> listenAddress) {
+    private NettyTransport(NettyOptions options, @Nullable UnaryOperator<HostPort> listenAddress) {
         this.options = options;
         this.listenAddress = listenAddress;
     }
@@ -66,7 +66,7 @@ public final class NettyTransport implements Transport, RiskSource {
 
     /** Listens on the server's own address, as the other members know it. */
     public static NettyTransport create(NettyOptions options) {
-        return new NettyTransport(options, own -> own);
+        return new NettyTransport(options, null);
     }
 
     /** Listens on the host of the server's own address, but on another port; 0 selects a free one. */

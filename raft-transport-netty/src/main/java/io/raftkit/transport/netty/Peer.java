@@ -1,12 +1,9 @@
 package io.raftkit.transport.netty;
 
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandler;
 import io.netty.util.concurrent.EventExecutor;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
 import io.raftkit.spi.Envelope;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -20,13 +17,6 @@ final class Peer {
     private final Addresses addresses;
     private final PeerConnection main;
     private final PeerConnection bulk;
-
-    /** Opens connections. */
-    @FunctionalInterface
-    interface Dialer {
-        /** Starts to connect, and adds {@code first} to the new channel's pipeline. */
-        ChannelFuture dial(InetSocketAddress address, ChannelHandler first);
-    }
 
     /** Counts dropped messages in {@code dropped}. */
     Peer(Addresses addresses, TransportContext context, EventExecutor loop, Dialer dialer, LongAdder dropped) {

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 final class Peers implements Acceptor.Listener {
     private final TransportContext context;
     private final EventExecutor loop;
-    private final Peer.Dialer dialer;
+    private final Dialer dialer;
     private final Map<NodeId, Peer> peers = new ConcurrentHashMap<>();
     private final LongAdder dropped = new LongAdder();
 
@@ -34,7 +34,7 @@ final class Peers implements Acceptor.Listener {
     /** Those of {@link #peers} that no configuration names. They are removed when they disconnect. */
     private final Set<NodeId> unknown = new HashSet<>();
 
-    Peers(TransportContext context, EventExecutor loop, Peer.Dialer dialer) {
+    Peers(TransportContext context, EventExecutor loop, Dialer dialer) {
         this.context = context;
         this.loop = loop;
         this.dialer = dialer;

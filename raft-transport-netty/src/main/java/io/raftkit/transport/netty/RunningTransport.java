@@ -2,6 +2,7 @@ package io.raftkit.transport.netty;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
@@ -27,7 +28,7 @@ import io.raftkit.spi.Transport.Local;
 import io.raftkit.spi.Transport.Receiver;
 import io.raftkit.transport.netty.tls.ConnectionSecurity;
 import io.raftkit.transport.netty.tls.PlainText;
-import io.raftkit.transport.netty.wire.BackgroundResolver;
+import io.raftkit.transport.netty.wire.Connector;
 import io.raftkit.transport.netty.wire.Sockets;
 import io.raftkit.transport.netty.wire.TransportLog;
 import java.io.IOException;
@@ -41,6 +42,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** A started {@link NettyTransport}: one event loop, with its listening socket and connections. */
 final class RunningTransport implements RiskSource {
@@ -60,7 +62,7 @@ final class RunningTransport implements RiskSource {
     private final NodeLoop nodeLoop;
     private final EventLoop loop;
     private final ChannelGroup channels;
-    private final BackgroundResolver resolver;
+    private final Connector connector;
     private final Peers peers;
     private final Acceptor acceptor;
     private volatile Membership membership;
@@ -80,7 +82,7 @@ final class RunningTransport implements RiskSource {
         this.loop = nodeLoop.loop();
         this.security = security(local.self().id(), options, log);
         this.channels = new DefaultChannelGroup(loop, true);
-        this.resolver = new BackgroundResolver(NodeLoop.threads("raftkit-" + self + "-dns"));
+        this.connector = new Connector(loop, NodeLoop.threads("raftkit-" + self + "-dns"));
         this.peers = new Peers(context, loop, this::dial);
         this.acceptor = new Acceptor(context, channels, peers);
     }
@@ -148,24 +150,29 @@ final class RunningTransport implements RiskSource {
     /**
      * Starts to listen. Closes {@code loop} with the transport.
      *
+     * @param listenAddress maps the server's own address to the one to bind; null if the user has chosen none
      * @throws TransportException if that fails; all resources are then released
      */
     static RunningTransport start(
             Local local,
             Receiver receiver,
             NettyOptions options,
-            UnaryOperator<HostPort> listenAddress,
+            @Nullable UnaryOperator<HostPort> listenAddress,
             NodeLoop loop) {
         HostPort address;
         try {
-            address = listenAddress.apply(HostPort.parse(local.self().address()));
+            HostPort own = HostPort.parse(local.self().address());
+            address = listenAddress == null ? own : listenAddress.apply(own);
         } catch (IllegalArgumentException e) {
             throw new TransportException(local.self().id() + " cannot listen: " + e.getMessage(), e);
         }
         RunningTransport transport = new RunningTransport(local, receiver, options, loop);
         try {
             transport.tryOutCodec();
-            transport.listen(address);
+            InetSocketAddress listening = transport.listen(address);
+            if (listenAddress == null && address.toSocketAddress().isUnresolved()) {
+                transport.watchIfLoopback(listening);
+            }
             transport.watchEventLoop();
             return transport;
         } catch (RuntimeException | Error e) {
@@ -191,7 +198,13 @@ final class RunningTransport implements RiskSource {
                         .failed(new TransportException("the network thread has ended; Netty has logged why")));
     }
 
-    private void listen(HostPort address) {
+    private void watchIfLoopback(InetSocketAddress listening) {
+        if (listening.getAddress().isLoopbackAddress()) {
+            new LoopbackWatch(context, loop, connector, acceptor, listening).checkLater();
+        }
+    }
+
+    private InetSocketAddress listen(HostPort address) {
         InetSocketAddress listening = lookUp(address);
         security.requireAllowed(listening);
         ChannelFuture bound = new ServerBootstrap()
@@ -210,6 +223,7 @@ final class RunningTransport implements RiskSource {
         }
         port = ((InetSocketAddress) bound.channel().localAddress()).getPort();
         context.log().info("listening on " + bound.channel().localAddress() + " with " + sockets.name());
+        return listening;
     }
 
     private static InetSocketAddress lookUp(HostPort address) {
@@ -236,21 +250,20 @@ final class RunningTransport implements RiskSource {
         }
     }
 
-    private ChannelFuture dial(InetSocketAddress address, ChannelHandler first) {
-        ChannelFuture dialled = new Bootstrap()
+    private Future<Channel> dial(InetSocketAddress address, int turn, ChannelHandler first) {
+        Bootstrap socket = new Bootstrap()
                 .group(nodeLoop.group())
                 .channelFactory(sockets.connecting())
-                .resolver(resolver)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BUFFER)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int)
-                        options.connectTimeout().toMillis())
-                .handler(security.dialling(first))
-                .connect(address);
-        if (dialled.cause() == null) { // otherwise there may be no socket that could ever close
-            channels.add(dialled.channel());
-        }
-        return dialled;
+                        options.connectTimeout().toMillis());
+        Future<Channel> dialled = connector.connect(socket, security::dialling, address, turn, first);
+        return dialled.addListener(ended -> {
+            if (ended.isSuccess()) {
+                channels.add(dialled.getNow());
+            }
+        });
     }
 
     void hint(List<Endpoint> servers) {
@@ -308,7 +321,7 @@ final class RunningTransport implements RiskSource {
         if (!loop.inEventLoop() && !awaitDespitePauses(end)) {
             context.log().warn("the transport did not end within " + CLOSE_SECONDS + " s: its receiver blocks");
         }
-        resolver.close();
+        connector.close();
         security.close();
     }
 

@@ -26,7 +26,7 @@
  *
  * <p><b>Addresses.</b> A server is recognised by its id and cluster, not by its address. While it does not answer, its
  * address in the configuration, the one that the user has named at the start, and the one that it announces take turns.
- * Names are looked up at each attempt.
+ * Names are looked up at each attempt, and the first of their IP addresses that accepts is used.
  *
  * <p><b>Lost connections</b> are reported to the receiver at once: when a process dies, the other servers know before
  * its next heartbeat is due.

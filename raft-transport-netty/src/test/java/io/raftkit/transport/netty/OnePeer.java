@@ -7,11 +7,12 @@ import static io.raftkit.transport.netty.Messages.N2;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.util.concurrent.GlobalEventExecutor;
+import io.netty.util.concurrent.Future;
 import io.raftkit.codec.HandshakeCodec;
 import io.raftkit.codec.HelloResponse;
 import io.raftkit.codec.HelloResponse.Welcome;
@@ -44,6 +45,7 @@ abstract class OnePeer {
     final List<NodeId> disconnected = new ArrayList<>();
     final List<NodeId> congested = new ArrayList<>();
     final List<InetSocketAddress> addresses = new ArrayList<>();
+    final List<Integer> turns = new ArrayList<>();
     final Membership membership = Messages.membership(N1);
     boolean refuseToConnect;
     private long now;
@@ -94,7 +96,19 @@ abstract class OnePeer {
                     }
                 });
         return new Peer(
-                new Addresses(new Endpoint(N2, address), List.of()), context, loop.eventLoop(), this::dial, dropped);
+                new Addresses(new Endpoint(N2, address), List.of()), context, loop.eventLoop(), this::attempt, dropped);
+    }
+
+    private Future<Channel> attempt(InetSocketAddress address, int turn, ChannelHandler first) {
+        turns.add(turn);
+        ChannelFuture ended = dial(address, first);
+        if (ended.isSuccess()) {
+            return loop.eventLoop().newSucceededFuture(ended.channel());
+        }
+        if (ended.channel().isRegistered()) {
+            ended.channel().close().syncUninterruptibly();
+        }
+        return loop.eventLoop().newFailedFuture(ended.cause());
     }
 
     ChannelFuture dial(InetSocketAddress address, ChannelHandler first) {
@@ -170,7 +184,6 @@ abstract class OnePeer {
     }
 
     void pass(long millis) {
-        GlobalEventExecutor.INSTANCE.submit(() -> {}).syncUninterruptibly(); // reports attempts without a socket
         now += TimeUnit.MILLISECONDS.toNanos(millis);
         loop.advanceTimeBy(millis, TimeUnit.MILLISECONDS);
         loop.runScheduledPendingTasks();

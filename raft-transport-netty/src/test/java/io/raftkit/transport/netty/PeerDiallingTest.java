@@ -190,6 +190,20 @@ class PeerDiallingTest extends OnePeer {
     }
 
     @Test
+    void onlyAFailedHandshakeMovesOnToTheNextIpAddressOfAName() {
+        refuseToConnect = true;
+        peer.keepOpen(true);
+        refuseToConnect = false;
+        pass(2_000);
+        answer(new Refused("this is n3, not n2"));
+        pass(2_000);
+        answer(welcome(N2, CLUSTER));
+        last().close().syncUninterruptibly();
+        pass(2_000);
+        assertThat(turns).containsExactly(0, 0, 1, 1);
+    }
+
+    @Test
     void aStoppedPeerNeitherSendsNorDials() {
         connect();
         peer.send(numbered(1));

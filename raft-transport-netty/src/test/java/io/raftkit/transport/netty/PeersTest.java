@@ -8,9 +8,10 @@ import static io.raftkit.transport.netty.Messages.numbered;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.ChannelFuture;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.util.concurrent.Future;
 import io.raftkit.codec.HandshakeCodec;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
@@ -53,11 +54,11 @@ class PeersTest {
         LeakRecorder.assertNothingLeaked();
     }
 
-    private ChannelFuture dial(InetSocketAddress address, ChannelHandler first) {
+    private Future<Channel> dial(InetSocketAddress address, int turn, ChannelHandler first) {
         EmbeddedChannel channel = new EmbeddedChannel(first);
         connections.add(channel);
         dialled.add(address.getPort());
-        return channel.newSucceededFuture();
+        return loop.eventLoop().newSucceededFuture(channel);
     }
 
     private void reconfigure(List<Endpoint> members, List<Endpoint> others) {
