@@ -3,9 +3,12 @@ package io.raftkit.runtime;
 import io.raftkit.spi.CallbackThreads;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.Spinner;
+import java.time.Duration;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -41,7 +44,12 @@ final class ThreadLoop implements EventLoop, Runnable {
     private final CallbackThreads apart;
     private final AtomicBoolean isStarted = new AtomicBoolean();
     private final AtomicBoolean isParked = new AtomicBoolean();
+    private final CountDownLatch ended = new CountDownLatch(1);
     private volatile boolean isClosed;
+
+    /** The task that the thread runs after the loop has ended. Incomplete from keepThread until runLast. */
+    private volatile CompletableFuture<Runnable> lastTask = CompletableFuture.completedFuture(() -> {});
+
     private long timerCount;
 
     /**
@@ -120,6 +128,10 @@ final class ThreadLoop implements EventLoop, Runnable {
             runTimers();
             park();
         }
+        ended.countDown();
+        Runnable last = lastTask.join();
+        Thread.interrupted(); // an interrupt would close the file channels of that task
+        run(last);
     }
 
     private void runTasks() {
@@ -193,6 +205,32 @@ final class ThreadLoop implements EventLoop, Runnable {
         wake();
     }
 
+    /** Lets the thread outlive the loop until {@link #runLast}, which must follow. Call it before {@link #close}. */
+    void keepThread() {
+        lastTask = new CompletableFuture<>();
+    }
+
+    /**
+     * Runs a task on the kept thread, which then ends. Waits no longer than {@code most}, even if interrupted. Drops the
+     * task if the thread is still busy with an earlier one. On the thread itself, runs the task at once.
+     *
+     * @return whether the task has ended
+     */
+    boolean runLast(Runnable task, Duration most) {
+        boolean hasEnded = ended.getCount() == 0;
+        if (!lastTask.complete(hasEnded ? task : () -> {})) {
+            return false;
+        }
+        if (isCurrentThread()) {
+            task.run();
+            return true;
+        }
+        if (hasEnded && awaitEnd(System.nanoTime() + most.toNanos())) {
+            Thread.currentThread().interrupt();
+        }
+        return hasEnded && !thread.isAlive();
+    }
+
     boolean isAlive() {
         return thread.isAlive();
     }
@@ -204,22 +242,26 @@ final class ThreadLoop implements EventLoop, Runnable {
 
     /**
      * Waits for the thread to end, until {@link System#nanoTime} is {@code deadline}; not at all if a task of this loop
-     * calls it.
+     * calls it. If the thread is {@linkplain #keepThread kept}, waits only for the loop to end.
      *
      * @return whether the caller was interrupted meanwhile
      */
     boolean awaitEnd(long deadline) {
         boolean isInterrupted = false;
         long left = deadline - System.nanoTime();
-        while (thread.isAlive() && !isCurrentThread() && left > 0) {
+        while (isBusyElsewhere() && left > 0) {
             try {
-                TimeUnit.NANOSECONDS.timedJoin(thread, left);
+                if (lastTask.isDone()) {
+                    TimeUnit.NANOSECONDS.timedJoin(thread, left);
+                } else {
+                    boolean unused = ended.await(left, TimeUnit.NANOSECONDS);
+                }
             } catch (InterruptedException e) {
                 isInterrupted = true;
             }
             left = deadline - System.nanoTime();
         }
-        if (thread.isAlive() && !isCurrentThread()) {
+        if (isBusyElsewhere()) {
             LOG.warn(
                     "thread {} has not stopped in time; the stack trace shows what it is running",
                     thread.getName(),
@@ -227,5 +269,9 @@ final class ThreadLoop implements EventLoop, Runnable {
         }
         apart.awaitEnd();
         return isInterrupted;
+    }
+
+    private boolean isBusyElsewhere() {
+        return thread.isAlive() && !isCurrentThread() && (lastTask.isDone() || ended.getCount() > 0);
     }
 }
