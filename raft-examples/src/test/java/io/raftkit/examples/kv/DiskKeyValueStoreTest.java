@@ -27,6 +27,11 @@ class DiskKeyValueStoreTest extends DurableStateMachineContract {
     }
 
     @Override
+    protected boolean runsOnHosts() {
+        return true;
+    }
+
+    @Override
     protected Bytes anyCommand(RandomGenerator random) {
         return KeyValueStoreContractTest.command(random);
     }

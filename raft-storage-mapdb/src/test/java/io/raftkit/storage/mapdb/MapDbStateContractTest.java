@@ -18,6 +18,11 @@ class MapDbStateContractTest extends DurableStateMachineContract {
     }
 
     @Override
+    protected boolean runsOnHosts() {
+        return true;
+    }
+
+    @Override
     protected Bytes anyCommand(RandomGenerator random) {
         return Words.anyCommand(random);
     }

@@ -23,6 +23,11 @@ class RocksDbStateContractTest extends DurableStateMachineContract {
     }
 
     @Override
+    protected boolean runsOnHosts() {
+        return true;
+    }
+
+    @Override
     protected Bytes anyCommand(RandomGenerator random) {
         return Words.anyCommand(random);
     }

@@ -179,6 +179,30 @@ record CommandLog(long seed, List<Entry> entries, List<Bytes> queries) {
         return new CommandLog(seed, paused, queries);
     }
 
+    /** These entries as the continuation of {@code earlier}, so that no index, term, time or version goes back. */
+    List<Entry> after(List<Entry> earlier) {
+        if (earlier.isEmpty()) {
+            return entries;
+        }
+        ApplyContext last = earlier.get(earlier.size() - 1).context();
+        return entries.stream()
+                .map(each -> new Entry(
+                        each.ended() == null ? null : movedBehind(last, each.ended()),
+                        movedBehind(last, each.context()),
+                        each.command()))
+                .toList();
+    }
+
+    private static ApplyContext movedBehind(ApplyContext last, ApplyContext context) {
+        return new ApplyContext(
+                last.index() + context.index(),
+                last.term() + context.term(),
+                last.timestamp() + context.timestamp() - THE_YEAR_2001,
+                context.session() == 0 ? 0 : last.index() + context.session(),
+                Math.max(last.applicationVersion(), context.applicationVersion()),
+                context.publisher());
+    }
+
     /** The entries before {@code position}. */
     List<Entry> before(int position) {
         return entries.subList(0, position);

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
  * They cannot show that a store omits a sync.
  */
 public abstract class DurableStateMachineContract extends StateMachineContract {
+    private static final Guarantee ANY_THREAD = new Guarantee("on a host, a transaction belongs to no thread");
     private static final int TORN = 2;
     private static final int MAX_CHANGES_TO_OPEN = 20;
     private static final int HISTORIES = 40;
@@ -59,6 +60,14 @@ public abstract class DurableStateMachineContract extends StateMachineContract {
      * in a subclass of your test.
      */
     protected boolean imitatesWindows() {
+        return false;
+    }
+
+    /**
+     * Whether the state machine must work on a host of groups, where each call can come from another thread; false
+     * unless overridden. If true, a test rejects a transaction that belongs to a thread.
+     */
+    protected boolean runsOnHosts() {
         return false;
     }
 
@@ -147,7 +156,15 @@ public abstract class DurableStateMachineContract extends StateMachineContract {
 
     @Override
     List<String> gapsOfContract() {
-        return usesRealFiles() ? List.of("syncs and power failures: the state needs real files") : List.of();
+        List<String> gaps = new ArrayList<>();
+        if (usesRealFiles()) {
+            gaps.add("syncs and power failures: the state needs real files");
+        }
+        if (!runsOnHosts()) {
+            gaps.add("calls from changing threads, as on a host: override runsOnHosts() to run"
+                    + " aTransactionBelongsToNoThread");
+        }
+        return gaps;
     }
 
     @Test
@@ -327,5 +344,37 @@ public abstract class DurableStateMachineContract extends StateMachineContract {
         StateOnDisk state = newState();
         state.runWithoutFaults(running -> running.playOnTwoThreads(log(1), callTimeout()));
         state.checkAfterCrash("closed after commits that another thread has finished", log(3));
+    }
+
+    /** Checks nothing unless {@link #runsOnHosts}, and the report of gaps then says so. */
+    @Test
+    void aTransactionBelongsToNoThread() {
+        if (!runsOnHosts()) {
+            return;
+        }
+        try (ApplyThread only = applyThread()) {
+            checkInTurns(List.of(only)); // a failure here has another cause
+        }
+        try (ApplyThread first = applyThread();
+                ApplyThread second = applyThread();
+                ApplyThread third = applyThread()) {
+            checkInTurns(List.of(first, second, third));
+        } catch (AssertionError e) {
+            throw ANY_THREAD.violated(
+                    "Keep the connection or session in a field, and begin and commit its transactions yourself. Use"
+                            + " neither Spring's transactions, nor Hibernate's current session, nor a ThreadLocal."
+                            + " The state machine passes on one thread, but fails when its calls change threads",
+                    e);
+        }
+    }
+
+    private ApplyThread applyThread() {
+        return new ApplyThread(new Guarantee("each call of a state machine returns"), callTimeout());
+    }
+
+    private void checkInTurns(List<ApplyThread> threads) {
+        StateOnDisk state = newState();
+        state.runWithoutFaults(running -> running.playInTurns(log(1), threads));
+        state.checkAfterCrash("closed with commands that were not committed", log(3));
     }
 }

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +26,7 @@ final class StateOnDisk {
     private static final Guarantee WORKS = new Guarantee("a state machine works while its disk does");
     private static final Guarantee BESIDE =
             new Guarantee("a commit is finished on another thread, while further commands are applied");
+    private static final Guarantee SAME = new Guarantee("the same commands give the same results and answers");
 
     /** The maximum number of commands that one call of {@link #play} applies. */
     static final int MAX_COMMANDS = 24;
@@ -243,6 +245,27 @@ final class StateOnDisk {
         }
     }
 
+    /**
+     * Applies commands, answers queries and commits, each on the next of {@code threads}, as a host does. The last
+     * commands stay uncommitted.
+     */
+    void playInTurns(CommandLog log, List<ApplyThread> threads) {
+        StateMachineUnderTest expected = new StateMachineUnderTest(contract.create());
+        StateMachineUnderTest actual = new StateMachineUnderTest(machine());
+        Iterator<ApplyThread> turns =
+                Stream.generate(() -> threads).flatMap(List::stream).iterator();
+        for (int i = 1; i <= log.length(); i++) {
+            List<CommandLog.Entry> next = log.entries().subList(i - 1, i);
+            List<Bytes> query = log.queries().subList(i - 1, i);
+            SAME.checkEqual("Result", expected.apply(next), turns.next().call(() -> actual.apply(next)));
+            applied(log.before(i));
+            SAME.checkEqual("Answer", expected.ask(query), turns.next().call(() -> actual.ask(query)));
+            if (i % (log.length() / 3) == 0 && i < log.length()) {
+                finish(turns.next().call(this::commit));
+            }
+        }
+    }
+
     private record Pending(DurableStateMachine.Commit commit, Committed state) {}
 
     private Pending commit() {
@@ -320,8 +343,10 @@ final class StateOnDisk {
         String where = when + ", at " + Guarantee.shown(position);
         WHOLE.checkEqual(where + ": answer", expected.ask(next.queries()), actual.ask(next.queries()));
         WHOLE.checkEqual(where + ": repeated result", expected.apply(lost), actual.apply(lost));
-        WHOLE.checkEqual(where + ": result", expected.apply(next.entries()), actual.apply(next.entries()));
-        applied(joined(joined(applied(), lost), next.entries()));
+        applied(joined(applied(), lost));
+        List<CommandLog.Entry> further = next.after(applied());
+        WHOLE.checkEqual(where + ": result", expected.apply(further), actual.apply(further));
+        applied(joined(applied(), further));
         finish(commit());
         close(when);
         CONTINUES.checkEqual(
