@@ -1,5 +1,6 @@
 /**
- * Examples of your own stores: a log and snapshots in a database, through JDBC.
+ * Examples of your own stores: a log and snapshots in a database, through JDBC. {@link
+ * io.raftkit.examples.jdbc.SqliteStateMachine} keeps the state itself in a database, and needs none of these stores.
  *
  * <p>The stores notice a lost connection at their next call, and then act as follows:
  *

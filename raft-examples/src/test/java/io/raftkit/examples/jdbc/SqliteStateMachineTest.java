@@ -1,0 +1,163 @@
+package io.raftkit.examples.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftkit.model.Bytes;
+import io.raftkit.spi.StateMachine.ApplyContext;
+import io.raftkit.spi.StateMachine.Capture;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks errors and imports, which the contract does not cause. */
+class SqliteStateMachineTest {
+    private static final Bytes FIRST = Bytes.utf8("first");
+    private static final Bytes SECOND = Bytes.utf8("second");
+
+    /** Violates the constraint, and makes SQLite roll back as it may after an I/O error. */
+    private static final String ROLLS_BACK = "INSERT OR ROLLBACK INTO account VALUES ('eve', -1)";
+
+    private final Path directory;
+
+    SqliteStateMachineTest(@TempDir Path parent) {
+        directory = parent.resolve("100% #1");
+    }
+
+    /** Also executes commands and queries that begin with {@code sql:}. */
+    private static final class WithSql extends SqliteAccounts {
+        WithSql(Path directory) {
+            super(directory);
+        }
+
+        @Override
+        protected Bytes apply(Connection db, ApplyContext context, Bytes command) throws SQLException {
+            return executed(db, command) ? Bytes.EMPTY : super.apply(db, context, command);
+        }
+
+        @Override
+        protected Bytes query(Connection db, Bytes query) throws SQLException {
+            return executed(db, query) ? Bytes.EMPTY : super.query(db, query);
+        }
+
+        private static boolean executed(Connection db, Bytes request) throws SQLException {
+            boolean isSql = request.toUtf8().startsWith("sql:");
+            if (isSql) {
+                run(db, request.slice(4).toUtf8());
+            }
+            return isSql;
+        }
+    }
+
+    private static String apply(SqliteStateMachine state, String command) {
+        return state.apply(new ApplyContext(1, 1, 0), Bytes.utf8(command)).toUtf8();
+    }
+
+    private static String query(SqliteStateMachine state, String query) {
+        return state.query(Bytes.utf8(query)).toUtf8();
+    }
+
+    private static ByteArrayInputStream snapshotOf(SqliteStateMachine state) throws IOException {
+        state.commit(state.position()).finish();
+        ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+        try (Capture capture = state.capture()) {
+            capture.writeTo(snapshot);
+        }
+        return new ByteArrayInputStream(snapshot.toByteArray());
+    }
+
+    @Test
+    void violatedConstraintUndoesOnlyItsCommand() {
+        try (SqliteAccounts state = new SqliteAccounts(directory)) {
+            assertThat(apply(state, "bank ada 5")).isEqualTo("5");
+            assertThat(apply(state, "ada bob 6")).isEqualTo("refused");
+
+            assertThat(query(state, "ada")).isEqualTo("5");
+            assertThat(query(state, "bob")).isEqualTo("0");
+        }
+    }
+
+    @Test
+    void errorThatOtherServersMayNotGetIsThrown() {
+        try (WithSql state = new WithSql(directory)) {
+            apply(state, "sql:PRAGMA max_page_count = 1");
+
+            assertThatThrownBy(() -> apply(state, "bank " + "a".repeat(100_000) + " 1"))
+                    .hasMessageContaining("SQLITE_FULL");
+            assertThatThrownBy(() -> state.commit(FIRST)).hasMessageContaining("SQLITE_FULL");
+        }
+    }
+
+    @Test
+    void queryChangesNothingAndItsErrorFailsOnlyThatQuery() {
+        try (WithSql state = new WithSql(directory)) {
+            apply(state, "bank ada 5");
+
+            query(state, "sql:DELETE FROM account");
+            assertThatThrownBy(() -> query(state, "sql:SELECT * FROM missing")).hasMessageContaining("no such table");
+
+            assertThat(query(state, "ada")).isEqualTo("5");
+            assertThat(state.risks()).isEmpty();
+        }
+    }
+
+    @Test
+    void queryThatRollsBackTheTransactionFailsAllLaterCalls() throws IOException {
+        try (WithSql state = new WithSql(directory)) {
+            apply(state, "bank ada 5");
+            state.commit(FIRST).finish();
+            apply(state, "bank ada 2");
+
+            assertThatThrownBy(() -> query(state, "sql:" + ROLLS_BACK)).hasMessageContaining("a restart");
+            assertThatThrownBy(() -> query(state, "ada")).hasMessageContaining("a restart");
+            assertThatThrownBy(() -> apply(state, "bank ada 1")).hasMessageContaining("a restart");
+            assertThatThrownBy(() -> state.commit(SECOND)).hasMessageContaining("a restart");
+            assertThat(state.risks()).hasSize(1);
+        }
+
+        try (SqliteAccounts state = new SqliteAccounts(directory)) {
+            assertThat(state.position()).isEqualTo(FIRST);
+            assertThat(query(state, "ada")).isEqualTo("5");
+        }
+    }
+
+    @Test
+    void existingDatabaseWithAnotherPageSizeCanBeImported() throws Exception {
+        Path old = Files.createDirectories(directory.resolve("old"));
+        try (Connection db = DriverManager.getConnection("jdbc:sqlite:" + old.resolve("state.db").toUri())) {
+            SqliteStateMachine.run(
+                    db,
+                    "PRAGMA page_size = 1024",
+                    "CREATE TABLE account (name TEXT PRIMARY KEY, balance INTEGER)",
+                    "INSERT INTO account VALUES ('ada', 5)");
+        }
+
+        try (SqliteAccounts imported = new SqliteAccounts(old);
+                SqliteAccounts state = new SqliteAccounts(directory)) {
+            state.restore(snapshotOf(imported));
+            state.commit(FIRST).finish();
+
+            assertThat(imported.position()).isEqualTo(Bytes.EMPTY);
+            assertThat(query(state, "ada")).isEqualTo("5");
+        }
+    }
+
+    @Test
+    void snapshotThatDoesNotFitFailsTheCommit() throws IOException {
+        try (SqliteAccounts large = new SqliteAccounts(directory.resolve("large"));
+                WithSql state = new WithSql(directory)) {
+            apply(large, "bank " + "a".repeat(100_000) + " 1");
+            apply(state, "sql:PRAGMA max_page_count = 1");
+            state.restore(snapshotOf(large));
+
+            assertThatThrownBy(() -> state.commit(FIRST)).hasMessageContaining("could not copy the snapshot");
+        }
+    }
+}
