@@ -485,6 +485,10 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
      * call that does not return. Further calls of {@code close} wait for the first. On one of the node's own threads,
      * for example in a listener, it does not wait for that thread.
      *
+     * <p>The thread that applies commands makes the last commit of a state on disk, unless the caller has locked the
+     * state machine: see {@link io.raftkit.spi.DurableStateMachine}. If the caller's own thread commits, {@code
+     * checkpointTimeout} cannot end a call of {@code commit} that hangs.
+     *
      * @throws io.raftkit.error.StorageException if a pending write has failed, or after 20 s if the disk of the log
      *     hangs. The node has stopped; on a disk that hangs, its files stay open until the disk answers. If other
      *     parts hang too, closing takes at most 100 s

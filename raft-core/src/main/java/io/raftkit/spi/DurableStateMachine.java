@@ -23,6 +23,24 @@ import java.time.Duration;
  *
  * <p>The same rules apply as for every {@link StateMachine}, except that a new object may open an existing state. Close
  * the state after the node. {@code DurableStateMachineContract} in {@code raft-testkit} tests a state machine.
+ *
+ * <h2>Threads</h2>
+ *
+ * <p>As in every {@link StateMachine}, calls come one at a time, but not always from the same thread. In addition,
+ * {@link Commit#finish} overlaps with later calls, except the next {@link #commit} or {@link #restore}.
+ *
+ * <p>Keep the connection or session of your transaction in a field. A transaction that belongs to a thread, such as
+ * Spring's or Hibernate's current session, works only on a standalone node with its default event loops. There, the
+ * thread that applies commands also calls {@link #commit}, including the last commit of a clean stop; only the calls
+ * during the start, such as {@link #position}, come from another thread. Such a transaction <b>loses or repeats
+ * acknowledged commands</b> in these cases:
+ *
+ * <ul>
+ *   <li>on a host of groups, where each call can come from another thread;
+ *   <li>if the caller of {@code close()} has locked the state machine, or an object in one of its fields. The caller's
+ *       thread then makes the last commit, which stores the position without the commands;
+ *   <li>with your own {@link EventLoops}, whose {@link EventLoops#runWithin} makes the last commit.
+ * </ul>
  */
 public interface DurableStateMachine extends StateMachine {
     /**
@@ -40,8 +58,8 @@ public interface DurableStateMachine extends StateMachine {
      *
      * <p>The node's log contains everything up to here durably, so the commit may become durable at once.
      *
-     * @param position the bytes to return from {@link #position()}; usually less than 1 KiB, but more if clients use
-     *     sessions, because it holds the latest answer to each session
+     * @param position the bytes to return from {@link #position()}; usually less than 1 KiB, but it can reach many MiB,
+     *     because it holds all answers that sessions have not confirmed
      */
     Commit commit(Bytes position);
 
@@ -96,7 +114,8 @@ public interface DurableStateMachine extends StateMachine {
      * durable}, the snapshot is gone, so the node can start only if the previous state was kept.
      *
      * <p>To restore a state that is larger than the heap, remove the stored log position first and commit in pieces.
-     * When you open a state without a position, clear it.
+     * Mark the restore as unfinished until {@link #commit}, and clear a state that you open with that mark. Do not
+     * clear every state without a position: existing data that you want to import has none either.
      *
      * <p>While a node restores a snapshot, it needs disk space for both the old and the new state, answers no reads,
      * and leaves leadership to other members.

@@ -36,15 +36,30 @@ import java.util.function.Consumer;
  * }
  * }</pre>
  *
- * <p>It must be deterministic: the same commands in the same order give the same state and results on every server. All
- * methods except {@link #check} and {@link #wrappedStateMachines} are called on the node's apply loop (the event loop
- * that applies commands), one at a time. A {@link Capture} or {@link QueryCapture} does its work on another thread. An
+ * <p>It must be deterministic: the same commands in the same order give the same state and results on every server. An
  * exception from {@link #apply} stops the node; return errors of the application as results.
  *
  * <p>Each node needs a new, empty object, also when it starts again: the node restores the latest snapshot, and applies
  * all later commands once more.
  *
  * <p>To wrap a state machine, extend {@link ForwardingStateMachine}.
+ *
+ * <h2>Threads</h2>
+ *
+ * <p>The node calls the methods one at a time, and each call sees the effects of the earlier ones, so the state needs
+ * no locks. Only these calls overlap with the others, on other threads: {@link #check}, {@link #wrappedStateMachines},
+ * and the methods of a {@link Capture} or {@link QueryCapture}.
+ *
+ * <p>The calls run on the node's apply loop, the event loop that applies commands. That is not always the same thread:
+ *
+ * <ul>
+ *   <li>On a host of groups, each call can come from another thread of a pool.
+ *   <li>On a standalone node, the apply loop is one thread. But the node's start and its clean stop make calls on other
+ *       threads, such as the {@link #capture} of a checkpoint.
+ * </ul>
+ *
+ * <p>So keep no state in a {@link ThreadLocal}, and hold no lock from one call to the next. {@link DurableStateMachine}
+ * has the rule for transactions.
  */
 public interface StateMachine extends TimerSource<Bytes> {
     /**

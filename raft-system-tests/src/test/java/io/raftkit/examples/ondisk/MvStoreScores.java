@@ -36,7 +36,7 @@ final class MvStoreScores implements DurableStateMachine, AutoCloseable {
         store = open(names.apply(file));
         scores = store.openMap("scores");
         node = store.openMap("node");
-        if (node.isEmpty()) {
+        if (node.containsKey("restoring")) {
             scores.clear(); // a crash has interrupted restore()
         }
     }
@@ -82,6 +82,7 @@ final class MvStoreScores implements DurableStateMachine, AutoCloseable {
 
     @Override
     public Commit commit(Bytes position) {
+        node.remove("restoring");
         node.put("position", position.toByteArray());
         store.commit();
         return store::sync;
@@ -123,7 +124,8 @@ final class MvStoreScores implements DurableStateMachine, AutoCloseable {
     @Override
     public void restore(InputStream source) throws IOException {
         DataInputStream in = new DataInputStream(source);
-        node.clear();
+        node.remove("position");
+        node.put("restoring", new byte[0]);
         scores.clear();
         for (long left = in.readLong(); left > 0; left--) {
             scores.put(in.readUTF(), in.readLong());

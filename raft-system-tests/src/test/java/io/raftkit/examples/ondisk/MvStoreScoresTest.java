@@ -11,6 +11,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import org.h2.mvstore.MVStore;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,6 +56,17 @@ public class MvStoreScoresTest extends ScoresTest {
         try (MvStoreScores scores = new MvStoreScores(directory)) {
             assertThat(scores.position()).isEqualTo(Bytes.EMPTY);
             assertThat(scores.query(Bytes.utf8(player(0))).toUtf8()).isEqualTo("0");
+        }
+    }
+
+    @Test
+    void existingDataWithoutAPositionIsKeptForAnImport(@TempDir Path directory) throws IOException {
+        try (MVStore existing = MVStore.open(directory.resolve("scores").toString())) {
+            existing.<String, Long>openMap("scores").put("ada", 7L);
+        }
+
+        try (MvStoreScores scores = new MvStoreScores(directory)) {
+            assertThat(scores.query(Bytes.utf8("ada")).toUtf8()).isEqualTo("7");
         }
     }
 
