@@ -211,8 +211,8 @@ final class ThreadLoop implements EventLoop, Runnable {
     }
 
     /**
-     * Runs a task on the kept thread, which then ends. Waits no longer than {@code most}, even if interrupted. Drops the
-     * task if the thread is still busy with an earlier one. On the thread itself, runs the task at once.
+     * Runs a task on the kept thread, which then ends. Waits no longer than {@code most}, even if interrupted. Drops
+     * the task if the thread is still busy with an earlier one. On the thread itself, runs the task at once.
      *
      * @return whether the task has ended
      */

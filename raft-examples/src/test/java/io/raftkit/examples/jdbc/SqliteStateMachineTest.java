@@ -131,7 +131,8 @@ class SqliteStateMachineTest {
     @Test
     void existingDatabaseWithAnotherPageSizeCanBeImported() throws Exception {
         Path old = Files.createDirectories(directory.resolve("old"));
-        try (Connection db = DriverManager.getConnection("jdbc:sqlite:" + old.resolve("state.db").toUri())) {
+        try (Connection db = DriverManager.getConnection(
+                "jdbc:sqlite:" + old.resolve("state.db").toUri())) {
             SqliteStateMachine.run(
                     db,
                     "PRAGMA page_size = 1024",
