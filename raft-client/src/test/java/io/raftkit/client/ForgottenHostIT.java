@@ -122,8 +122,11 @@ class ForgottenHostIT {
 
             hosts.stop("n3");
             ServedHosts.await(
-                    "the reports of only n1 and n2", () -> holds(brief.hosts().reports(), all -> all.size() == 2));
+                    "a client without the group to ignore n3",
+                    () -> reported().size() == 2);
 
+            assertThatThrownBy(() -> get(brief.hosts().createGroups("a", 1, 1).run(line -> {})))
+                    .hasMessageContaining("host n3 has not answered");
             assertThatThrownBy(() -> get(group.query(Bytes.EMPTY))).isInstanceOf(UnreachableException.class);
         }
     }

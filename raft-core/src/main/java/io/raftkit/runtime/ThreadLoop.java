@@ -221,14 +221,17 @@ final class ThreadLoop implements EventLoop, Runnable {
         if (!lastTask.complete(hasEnded ? task : () -> {})) {
             return false;
         }
+        boolean isInterrupted;
         if (isCurrentThread()) {
+            isInterrupted = Thread.interrupted(); // as after the loop
             task.run();
-            return true;
+        } else {
+            isInterrupted = hasEnded && awaitEnd(System.nanoTime() + most.toNanos());
         }
-        if (hasEnded && awaitEnd(System.nanoTime() + most.toNanos())) {
+        if (isInterrupted) {
             Thread.currentThread().interrupt();
         }
-        return hasEnded && !thread.isAlive();
+        return isCurrentThread() || (hasEnded && !thread.isAlive());
     }
 
     boolean isAlive() {

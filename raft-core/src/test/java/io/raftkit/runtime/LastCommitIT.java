@@ -186,6 +186,24 @@ class LastCommitIT {
     }
 
     @Test
+    void interruptedApplyThreadCommitsWithoutItsInterrupt() throws Exception {
+        Running running = new Running(LONG);
+        running.rows.inCommit =
+                () -> assertThat(Thread.currentThread().isInterrupted()).isFalse();
+
+        CompletableFuture<Boolean> staysInterrupted = CompletableFuture.supplyAsync(
+                () -> {
+                    Thread.currentThread().interrupt();
+                    running.node.close();
+                    return Thread.interrupted();
+                },
+                running.loop("apply")::execute);
+
+        assertThat(staysInterrupted.get(3, TimeUnit.MINUTES)).isTrue();
+        assertThat(running.rows.stored).hasValue(1);
+    }
+
+    @Test
     void callerThatHoldsTheLockCommitsOnItsOwnThread() {
         Running running = new Running(LONG);
         CompletableFuture<Thread> committing = new CompletableFuture<>();

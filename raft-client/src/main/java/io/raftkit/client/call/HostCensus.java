@@ -5,9 +5,11 @@ import io.raftkit.client.protocol.Frame;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.UnreachableException;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.ClusterId;
 import io.raftkit.model.NodeId;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -89,7 +91,16 @@ public final class HostCensus<T> {
             asked.stream()
                     .filter(GroupAttachment::isReplaced)
                     .forEach(host -> replaced.add(host.server().id()));
+            servers.client().groups().all().forEach(group -> retainLastHostsOf(group.servers()));
             servers.client().deliver(this::finish);
+        }
+    }
+
+    /** If a group in use has no other hosts, these still count: a job could otherwise create the group again. */
+    private void retainLastHostsOf(Servers group) {
+        List<GroupAttachment> members = group.list().members();
+        if (!group.cluster().equals(ClusterId.NONE) && members.stream().allMatch(GroupAttachment::isReplaced)) {
+            members.forEach(host -> replaced.remove(host.server().id()));
         }
     }
 

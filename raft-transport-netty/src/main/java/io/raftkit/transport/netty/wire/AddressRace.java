@@ -42,6 +42,12 @@ final class AddressRace {
     /** Shorter than the 250 ms of the RFC, because every reconnect may pay it. A needless dial costs little. */
     private static final int STAGGER_MILLIS = 50;
 
+    /**
+     * The head start of the resolver's first address once every address has had its turn. Without it, a nearer address
+     * of the wrong server would win each race.
+     */
+    private static final int HEAD_START_MILLIS = 500;
+
     private static final int REDIAL_MILLIS = 100;
 
     /** The connect timeout of all addresses but the resolver's first. Limits how long a silent one delays a failure. */
@@ -86,11 +92,11 @@ final class AddressRace {
             cancelTimer();
             List.copyOf(connecting).forEach(Channel::close);
         });
-        advance();
+        advance(turn != 0 && turn % addresses.size() == 0 ? HEAD_START_MILLIS : STAGGER_MILLIS);
     }
 
     /** Dials the next address, or again those that have refused. */
-    private void advance() {
+    private void advance(int staggerMillis) {
         cancelTimer();
         if (result.isDone()) {
             return;
@@ -100,8 +106,8 @@ final class AddressRace {
             unanswered.add(next);
         }
         if (addresses.size() > 1 && !unanswered.isEmpty()) {
-            int delay = untried.isEmpty() ? REDIAL_MILLIS : STAGGER_MILLIS;
-            timer = sockets.config().group().schedule(this::advance, delay, TimeUnit.MILLISECONDS);
+            int delay = untried.isEmpty() ? REDIAL_MILLIS : staggerMillis;
+            timer = sockets.config().group().schedule(() -> advance(STAGGER_MILLIS), delay, TimeUnit.MILLISECONDS);
         }
         if (next != null) {
             dial(next);
@@ -170,7 +176,7 @@ final class AddressRace {
             redial(); // a server may have started since the last round
         }
         if (!untried.isEmpty()) {
-            advance();
+            advance(STAGGER_MILLIS);
         } else if (connecting.isEmpty()) {
             result.tryFailure(Objects.requireNonNullElse(failure, cause));
         }

@@ -117,6 +117,14 @@ class AddressRaceTest {
     }
 
     @Test
+    void aDistantFirstAddressWinsOnceTheNearerOneHasFailedItsHandshakes() {
+        accepting.putAll(Map.of(A, 300, B, 5));
+        Future<Channel> race = race(2, A, B);
+        pass(300);
+        assertWon(race, A);
+    }
+
+    @Test
     void aSilentAddressDelaysTheNextByFiftyMilliseconds() {
         accepting.putAll(Map.of(A, NEVER, B, 0));
         Future<Channel> race = race(0, A, B);
