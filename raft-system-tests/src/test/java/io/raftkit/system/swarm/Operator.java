@@ -244,6 +244,9 @@ final class Operator {
             if (now.containsKey(Cause.REPLICAS_DIFFER)) {
                 swarm.verdicts.whileReplicasDiffer(replica.group);
             }
+            if (startsMachines && replica.machine.faults().hangsForGood() && now.containsKey(Cause.NONE)) {
+                swarm.write(replica.group); // in an idle group, nothing reveals that a disk hangs
+            }
             boolean needsBackup = now.containsKey(Risk.Kind.DAMAGE) && damage.isBeyondRepair(replica);
             if (!swarm.hasFaults() && (needsBackup || DivergenceRepair.isOutvoted(node))) {
                 call(); // damage or a difference may be found long after its cause

@@ -41,6 +41,21 @@ class OperatorTest {
     }
 
     @Test
+    void replacesAHungDiskOfAnIdleGroup() {
+        HostWorld world = HostWorld.startManaged(deployment(1), random);
+        Swarm swarm = new Swarm(0, Set.of(), new Coverage());
+        swarm.begin(world.machines(), 0);
+        swarm.operator.makeHealthy();
+        world.run(100 * world.machines().timeout(), () -> false);
+        var faults = world.machines().all().get(0).faults();
+
+        faults.hangForGood(true);
+        swarm.operator.makeHealthy();
+
+        assertThat(faults.hangsForGood()).isFalse();
+    }
+
+    @Test
     void adviceRemovesTheTargetOfAFailedMoveThatKnowsOnlyFormerMembers() {
         HostWorld world = FailedMove.strandTarget(deployment(5), random, false);
         Group group = world.groups().get(0);

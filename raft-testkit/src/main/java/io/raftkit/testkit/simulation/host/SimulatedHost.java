@@ -184,13 +184,21 @@ public final class SimulatedHost implements Machine {
             call.run();
             return true;
         } catch (StorageException failure) {
-            if (!faults.explains(failure)) {
+            if (!blameDisk(failure)) {
                 throw failure;
             }
-            deployment.note(id() + " fails: " + failure.getMessage());
-            Objects.requireNonNull(process).diskFailed();
             return false;
         }
+    }
+
+    /** Reports a failure of the disk, if an injected fault explains it. Returns whether one does. */
+    private boolean blameDisk(RaftException failure) {
+        boolean isExplained = failure instanceof StorageException && faults.explains(failure);
+        if (isExplained) {
+            deployment.note(id() + " fails: " + failure.getMessage());
+            Objects.requireNonNull(process).diskFailed();
+        }
+        return isExplained;
     }
 
     /** Ends the process because of its disk. Half of the time, the application closes the host first. */
@@ -247,11 +255,13 @@ public final class SimulatedHost implements Machine {
             origin.members().accept(builder);
         }
         try {
-            if (succeeds(builder::start)) {
-                replicas.checkListed(raft());
-            }
+            builder.start();
+            replicas.checkListed(raft());
         } catch (RaftException refusal) {
-            if (!deployment.extension().handles(builder.id(), id(), refusal)) {
+            // The extension is asked in any case, because an earlier disk fault explains every later storage failure.
+            boolean isHandled = !replicas.of(builder.id()).isEmpty()
+                    && deployment.extension().handles(builder.id(), id(), refusal);
+            if (!blameDisk(refusal) && !isHandled) {
                 throw refusal;
             }
         }
