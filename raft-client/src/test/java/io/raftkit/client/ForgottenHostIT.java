@@ -122,8 +122,7 @@ class ForgottenHostIT {
 
             hosts.stop("n3");
             ServedHosts.await(
-                    "a client without the group to ignore n3",
-                    () -> reported().size() == 2);
+                    "a client without the group to ignore n3", () -> reported().size() == 2);
 
             assertThatThrownBy(() -> get(brief.hosts().createGroups("a", 1, 1).run(line -> {})))
                     .hasMessageContaining("host n3 has not answered");

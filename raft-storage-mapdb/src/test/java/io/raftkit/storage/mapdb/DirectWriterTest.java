@@ -32,6 +32,7 @@ class DirectWriterTest {
     Path directory;
 
     private final byte[] expected = new byte[SIZE];
+    private final ByteBuffer aligned = DirectWriter.allocate(SIZE);
     private Path file;
     private @Nullable FileChannel reader;
     private int reads;
@@ -69,7 +70,9 @@ class DirectWriterTest {
         byte[] bytes = new byte[count];
         random.nextBytes(bytes);
         System.arraycopy(bytes, 0, expected, offset, count);
-        ByteBuffer source = ByteBuffer.wrap(bytes);
+        ByteBuffer source = random.nextBoolean() // a direct buffer that is aligned like the file is not copied
+                ? aligned.slice(offset % DirectWriter.LARGEST_BLOCK, count).put(0, bytes)
+                : ByteBuffer.wrap(bytes);
         writer.write(offset, source);
         assertThat(source.hasRemaining()).isFalse();
     }
@@ -119,6 +122,23 @@ class DirectWriterTest {
         writer.close();
         checkFile();
         assertThat(reads).isEqualTo(2);
+    }
+
+    @Test
+    void longWritesBeginAndEndAtAnyPlaceOfABlock() throws IOException {
+        Random random = new Random(1);
+        random.nextBytes(expected);
+        Files.write(file, expected);
+        int block = DirectWriter.LARGEST_BLOCK;
+        try (DirectWriter writer = open()) {
+            for (int i = 0; i < 54; i++) {
+                int offset = SIZE - 20 * block + i % 3 - 1;
+                int end = SIZE - (i / 9 % 2) * block - i / 3 % 3;
+                write(writer, random, offset, end - offset);
+                write(writer, random, end - 10, 5);
+                checkFile();
+            }
+        }
     }
 
     @Test

@@ -81,8 +81,8 @@ class PlantedBugTest {
     @Tag("full")
     void everyBugCompiles() {
         assertThat(PlantedBugs.FOLDERS.stream().map(PlantedBug::in).flatMap(List::stream))
-                .allSatisfy(bug -> assertThat(Sources.compile(bug.plantIn(Sources::read)))
-                        .isNotEmpty());
+                .allSatisfy(bug ->
+                        assertThat(Sources.compile(bug.plantIn(Sources::read))).isNotEmpty());
     }
 
     private static String misfit(PlantedBug bug) {

@@ -35,9 +35,10 @@ public final class DirectWriter implements Closeable {
     /** The size of the largest direct buffer that a log cannot do without. */
     public static final int LARGEST_STAGE = DirectMemory.isLow() ? 1 << 18 : 1 << 20;
 
+    public static final int LARGEST_BLOCK = 1 << 14;
+
     private static final @Nullable OpenOption DIRECT = directOption();
     private static final int SMALLEST_STAGE = DirectMemory.isLow() ? LARGEST_STAGE : 1 << 16;
-    private static final int LARGEST_BLOCK = 1 << 14;
     private static final long NOTHING = -1;
 
     /**
@@ -130,6 +131,10 @@ public final class DirectWriter implements Closeable {
             wrote(offset, count);
             return;
         }
+        if (bytes.remaining() > SMALLEST_STAGE && isAlignedLike(offset, bytes)) {
+            writeInPlace(offset, bytes);
+            return;
+        }
         long at = offset;
         // Once for all pieces: a failed attempt to enlarge it takes half a second.
         ByteBuffer stage = stage((int) (at & (blockBytes - 1)) + bytes.remaining());
@@ -140,9 +145,33 @@ public final class DirectWriter implements Closeable {
 
     /** Whether the bytes can be written without a copy. */
     private boolean isWholeBlocks(long offset, ByteBuffer bytes) {
-        return ((offset | bytes.remaining()) & (blockBytes - 1)) == 0
-                && bytes.isDirect()
-                && bytes.alignmentOffset(bytes.position(), blockBytes) == 0;
+        return ((offset | bytes.remaining()) & (blockBytes - 1)) == 0 && isAlignedLike(offset, bytes);
+    }
+
+    private boolean isAlignedLike(long offset, ByteBuffer bytes) {
+        return bytes.isDirect() && bytes.alignmentOffset(bytes.position(), blockBytes) == offset % blockBytes;
+    }
+
+    /** Copies only the first and the last block to the staging buffer, and writes all three parts with one call. */
+    private void writeInPlace(long offset, ByteBuffer bytes) throws IOException {
+        int lead = (int) (offset & (blockBytes - 1));
+        int head = blockBytes - lead;
+        int middle = (bytes.remaining() - head - 1) & -blockBytes;
+        int tail = bytes.remaining() - head - middle;
+        long begin = offset - lead;
+        ByteBuffer stage = stage(2 * blockBytes).clear();
+        load(begin, stage, 0);
+        load(begin + blockBytes + middle, stage, blockBytes);
+        stage.put(lead, bytes, bytes.position(), head).put(blockBytes, bytes, bytes.limit() - tail, tail);
+        ByteBuffer last = stage.slice(blockBytes, blockBytes);
+        ByteBuffer[] parts = {stage.slice(0, blockBytes), bytes.slice(bytes.position() + head, middle), last};
+        channel.position(begin);
+        while (last.hasRemaining()) {
+            channel.write(parts);
+        }
+        wrote(begin, lead + bytes.remaining());
+        remember(begin + middle, stage, 2 * blockBytes);
+        bytes.position(bytes.limit());
     }
 
     /**

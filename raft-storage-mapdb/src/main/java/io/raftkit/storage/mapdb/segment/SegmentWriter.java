@@ -1,6 +1,7 @@
 package io.raftkit.storage.mapdb.segment;
 
 import io.raftkit.libraries.DirectMemory;
+import io.raftkit.storage.mapdb.files.DirectWriter;
 import io.raftkit.storage.mapdb.files.DurableFileVolume;
 import java.nio.ByteBuffer;
 import java.util.function.LongSupplier;
@@ -154,9 +155,15 @@ public final class SegmentWriter {
         if (length > LARGEST_KEPT_BUFFER) {
             return DirectMemory.bufferForFiles(length);
         }
-        if (length > buffer.capacity()) {
-            buffer = DirectMemory.bufferForFiles(Integer.highestOneBit(length - 1) << 1);
+        if (length <= SMALLEST_BUFFER) {
+            return buffer.clear();
         }
-        return buffer.clear();
+        // A long batch is aligned in memory as in the file, so that direct I/O need not copy it.
+        int block = DirectWriter.LARGEST_BLOCK;
+        if (length + block > buffer.capacity()) {
+            buffer = DirectMemory.bufferForFiles((Integer.highestOneBit(length - 1) << 1) + block);
+        }
+        int start = buffer.isDirect() ? Math.floorMod(tail - buffer.alignmentOffset(0, block), block) : 0;
+        return buffer.clear().slice(start, length);
     }
 }
