@@ -18,7 +18,7 @@ public record SnapshotRoom(Path directory, long snapshotBytes, long freeBytes) {
         /** Counts the files that the store would delete as free. Empty if a size is unknown. May block. */
         Optional<SnapshotRoom> room();
 
-        /** Deletes the fallback snapshot if space {@linkplain SnapshotRoom#isShort is short}. May block. */
+        /** Deletes the fallback snapshot if space is short for this store or others on its volume. May block. */
         default void makeRoom() {}
     }
 

@@ -38,10 +38,14 @@ final class CheckpointWriter {
         this.deleteFallback = deleteFallback;
     }
 
-    void save(Capture content) throws IOException {
+    void makeRoomIfShort() {
         if (isShort()) {
-            makeRoom(); // even an empty file needs space
+            makeRoom();
         }
+    }
+
+    void save(Capture content) throws IOException {
+        makeRoomIfShort(); // even an empty file needs space
         files.checkpoint().save(content, channel -> new OutputStream() {
             @Override
             public void write(int value) throws IOException {

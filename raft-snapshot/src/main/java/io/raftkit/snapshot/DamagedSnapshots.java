@@ -124,7 +124,7 @@ final class DamagedSnapshots extends DamageRecord implements SnapshotHeaders, Sn
 
     @Override
     public void makeRoom() {
-        store.makeRoom(0, 0);
+        store.makeRoomForOtherStores();
     }
 
     @Override
