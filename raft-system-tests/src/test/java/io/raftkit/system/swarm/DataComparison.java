@@ -76,6 +76,10 @@ final class DataComparison {
                                             .toUtf8()
                                             .endsWith("true"))));
         }
+        // A machine that stays paused after the faults never answers, so the operator's requests time out.
+        long until = swarm.time().now() + 2 * swarm.world().config().requestTimeout().toNanos();
+        open.replaceAll(
+                request -> () -> request.getAsBoolean() || (!swarm.hasFaults() && swarm.time().now() >= until));
     }
 
     private List<Replica> members(boolean areCorrect) {
