@@ -77,9 +77,10 @@ final class DataComparison {
                                             .endsWith("true"))));
         }
         // A machine that stays paused after the faults never answers, so the operator's requests time out.
-        long until = swarm.time().now() + 2 * swarm.world().config().requestTimeout().toNanos();
-        open.replaceAll(
-                request -> () -> request.getAsBoolean() || (!swarm.hasFaults() && swarm.time().now() >= until));
+        long until =
+                swarm.time().now() + 2 * swarm.world().config().requestTimeout().toNanos();
+        open.replaceAll(request -> () ->
+                request.getAsBoolean() || (!swarm.hasFaults() && swarm.time().now() >= until));
     }
 
     private List<Replica> members(boolean areCorrect) {
