@@ -84,6 +84,9 @@ final class PromisedAlarm {
             swarm.commit(group, (int) Math.max(1, start - group.commitIndex() - 2));
             swarm.operator.makeHealthy();
         }
+        if (swarm.members(group).stream().anyMatch(member -> member.copiedAt >= start)) {
+            enterCommonRun(swarm, group); // timers have moved the log on while a member fetched a snapshot
+        }
     }
 
     private boolean isAnyReported() {
