@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A log store that cannot use the simulated file system is told which contract to extend. */
+/** If a log store needs real files, the failure message names the contract to extend instead. */
 class LogsOnRealFilesTest {
     private static final String WRITE = "aWriteIsReadableWhenItReturns";
     private static final String CRASHES = "everythingAcknowledgedSurvivesACrashAtEveryChangeOfTheDisk";
