@@ -60,7 +60,9 @@ final class EarlyEntries {
             return false;
         }
         if (request.previous().index() <= core.lastIndex()) {
-            streamingTerm = Math.max(streamingTerm, request.term());
+            if (request.term() >= core.currentTerm()) { // the core may ignore a higher term, as a newcomer does
+                streamingTerm = request.term();
+            }
             return false;
         }
         if (request.term() != streamingTerm || heldBytes >= config.maxInFlightBytes()) {

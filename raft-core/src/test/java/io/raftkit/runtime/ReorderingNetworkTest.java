@@ -7,15 +7,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkit.consensus.Message;
 import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
+import io.raftkit.model.EntryType;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.LogEntry;
+import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.spi.Envelope;
 import io.raftkit.spi.Transport;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,6 +38,7 @@ class ReorderingNetworkTest {
 
     private final VirtualCluster cluster = new VirtualCluster();
     private final SplittableRandom random = new SplittableRandom(1);
+    private final Map<String, Transport.Receiver> receivers = new HashMap<>();
     private Duration jitter = Duration.ZERO;
     private long entriesSent;
     private long messagesSent;
@@ -43,6 +52,9 @@ class ReorderingNetworkTest {
         Transport transport = cluster.network.transport(NodeId.of(id));
         return (Transport) Proxy.newProxyInstance(
                 Transport.class.getClassLoader(), new Class<?>[] {Transport.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("start")) {
+                        receivers.put(id, (Transport.Receiver) arguments[1]);
+                    }
                     if (!method.getName().equals("send")) {
                         return method.invoke(transport, arguments);
                     }
@@ -57,9 +69,17 @@ class ReorderingNetworkTest {
                 });
     }
 
-    private void fallBehind(RaftConfig.Builder config, int entries) {
+    private void start(RaftConfig.Builder config) {
         FIRST.forEach(id -> cluster.start(
                 id, node -> node.members(MEMBERS).config(config.build()).transport(delaying(id))));
+    }
+
+    private void fallBehind(RaftConfig.Builder config, int entries) {
+        start(config);
+        fallBehind(entries);
+    }
+
+    private void fallBehind(int entries) {
         cluster.awaitLeaderOtherThan("n3");
         cluster.network.disconnect(NodeId.of("n3"));
         for (int i = 0; i < entries; i++) {
@@ -91,6 +111,21 @@ class ReorderingNetworkTest {
         fallBehind(smallBatches(), 3000);
         catchUp(jitterMillis);
         assertThat(entriesSent).isLessThan(3100);
+    }
+
+    /** A node without a cluster cannot tell that the message is foreign. */
+    @Test
+    void higherTermOfAnotherClusterBeforeTheFirstElectionCausesNoResends() {
+        start(smallBatches());
+        LogEntry entry = LogEntry.of(new LogId(7, 1), EntryType.COMMAND, 0, Bytes.utf8("foreign"));
+        Message foreign = new Message.AppendEntries(7, 1, LogId.ZERO, List.of(entry), 0);
+        ClusterId other = new ClusterId(new UUID(9, 9));
+        receivers.get("n3").receive(NodeId.of("n9"), new Envelope(GroupId.DEFAULT, other, foreign));
+
+        fallBehind(500);
+        catchUp(10);
+
+        assertThat(entriesSent).isLessThan(550);
     }
 
     /** The leader's own timeout would take five heartbeat intervals. */

@@ -10,6 +10,7 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Risk;
+import io.raftkit.runtime.node.Peers;
 import io.raftkit.spi.Envelope;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.RiskSource;
@@ -223,7 +224,7 @@ final class GroupTransport implements Transport, RiskSource {
 
     private boolean isOfOtherCluster(NodeId from, ClusterId theirs) {
         ClusterId own = cluster;
-        if (own.equals(theirs) || own.equals(ClusterId.NONE) || theirs.equals(ClusterId.NONE)) {
+        if (!Peers.areDifferent(own, theirs)) {
             return false;
         }
         if (!hasLoggedOtherCluster) {

@@ -106,7 +106,7 @@ public final class ForeignClusterDetector {
     /** Records a server's cluster id, which is {@link ClusterId#NONE} if the server has no data. */
     public void met(NodeId peer, ClusterId theirs) {
         ClusterId own = peers.cluster();
-        if (own.equals(ClusterId.NONE) || theirs.equals(ClusterId.NONE) || theirs.equals(own)) {
+        if (!Peers.areDifferent(own, theirs)) {
             strangers.remove(peer);
             return;
         }

@@ -177,9 +177,13 @@ public final class Peers {
         return envelope.group().equals(settings.group()) && !isForeign(envelope.cluster());
     }
 
-    /** Whether a sender belongs to another cluster. False while either side has no cluster yet. */
+    /** Whether a sender belongs to another cluster than this node. */
     public boolean isForeign(ClusterId theirs) {
-        ClusterId own = cluster;
+        return areDifferent(cluster, theirs);
+    }
+
+    /** Whether two servers belong to different clusters. False while either has no cluster yet. */
+    public static boolean areDifferent(ClusterId own, ClusterId theirs) {
         return !theirs.equals(own) && !own.equals(ClusterId.NONE) && !theirs.equals(ClusterId.NONE);
     }
 }
