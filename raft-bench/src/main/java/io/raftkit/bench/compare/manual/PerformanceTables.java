@@ -11,7 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.IntFunction;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -150,36 +150,40 @@ final class PerformanceTables {
     }
 
     private TextTable writes() {
-        Figures writes = of("writes");
-        TextTable table = new TextTable().row(row("writes/s; concurrent:", String::valueOf));
-        addRates(table, writes);
-        return table.row(row(
-                        "p99 ms: `raftkit`", count -> writes.only(OWN).at(count).p99()))
+        Map<String, Figures> columns = byConcurrency(of("writes"));
+        columns.put("64, with values of 64 KiB", of("large").at(64));
+        return rates("writes", of("writes").contenders(), columns)
+                .row(row("p99 ms: `raftkit`", columns, all -> all.only(OWN).p99()))
                 .row(row(
                         "p99 ms: best peer",
-                        count -> writes.peers()
-                                .at(count)
-                                .lowest(each -> each.latency().p99())
-                                .p99()));
+                        columns,
+                        all -> all.peers().lowest(each -> each.latency().p99()).p99()));
     }
 
     private static TextTable reads(String kind, Figures all) {
-        TextTable table = new TextTable().row(row(kind + " reads/s; concurrent:", String::valueOf));
-        addRates(table, all);
-        return table;
+        return rates(kind + " reads", all.contenders(), byConcurrency(all));
     }
 
-    private static void addRates(TextTable table, Figures all) {
-        for (String name : all.contenders()) {
-            table.row(row("`" + name + "`", count -> all.only(name).at(count).rate()));
+    /** The figures of a table's columns, by their headings. */
+    private static Map<String, Figures> byConcurrency(Figures all) {
+        Map<String, Figures> columns = new LinkedHashMap<>();
+        CONCURRENT.forEach(count -> columns.put(String.valueOf(count), all.at(count)));
+        return columns;
+    }
+
+    private static TextTable rates(String requests, List<String> contenders, Map<String, Figures> columns) {
+        TextTable table = new TextTable()
+                .row(Stream.concat(Stream.of(requests + "/s; concurrent:"), columns.keySet().stream())
+                        .toList());
+        for (String name : contenders) {
+            table.row(row("`" + name + "`", columns, all -> all.only(name).rate()));
         }
-        table.row(row(
-                "**relative to the best peer**",
-                count -> all.only(OWN).at(count).relativeTo(all.peers().at(count))));
+        return table.row(row(
+                "**relative to the best peer**", columns, all -> all.only(OWN).relativeTo(all.peers())));
     }
 
-    private static List<String> row(String name, IntFunction<String> cell) {
-        return Stream.concat(Stream.of(name), CONCURRENT.stream().map(cell::apply))
+    private static List<String> row(String name, Map<String, Figures> columns, Function<Figures, String> cell) {
+        return Stream.concat(Stream.of(name), columns.values().stream().map(cell))
                 .toList();
     }
 

@@ -28,6 +28,11 @@ public record Section(String name, String command, String brief, List<String> co
     private static final String SERVED = "compare --value 16 --window 5s ";
     private static final String ENGINE = "compare --keys 100000 --fill --heap 4g --warmup 45s --window 3s ";
     private static final String READS = "compare --outstanding 1,64,1024 --window 2s --workloads ";
+
+    /** Short, because SOFAJRaft runs without snapshots: its three logs keep every value. */
+    private static final String LARGE_VALUES =
+            "compare --value 65536 --keys 200 --outstanding 64 --heap 4g --warmup 12s --window 2s";
+
     private static final int MAX_ROUNDS = 2;
 
     /**
@@ -50,6 +55,7 @@ public record Section(String name, String command, String brief, List<String> co
                     "failover --faults killed,silent --repeats 7 --settle 2s",
                     "failover --faults killed,silent --repeats 1 --settle 1s --heap 512m"),
             turns("writes", "raftkit,jraft-defaults,jraft,microraft", ENGINE + "--outstanding 1,64,1024"),
+            turns("large", "raftkit,jraft-defaults,jraft", LARGE_VALUES),
             turns("tls", "raftkit", ENGINE + "--outstanding 64,1024 --tls --round-trip 0,20"),
             turns("reads", "raftkit,jraft,microraft", READS + "linearizable --warmup 18s"),
             turns("lease", "raftkit,jraft", READS + "lease --warmup 9s"),

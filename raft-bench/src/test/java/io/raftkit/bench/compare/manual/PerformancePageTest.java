@@ -131,6 +131,10 @@ class PerformancePageTest {
                 .contains("| 80 % | 20,000 (18,000-22,000) | 21 | 23 | 24 |", "**Release:** RaftKit 7.0.")
                 .contains("- **Peers:** jraft-rpc 1.0; jraft-defaults 1.0; jraft 1.0; microraft 1.0;", "; etcd 3.4.")
                 .contains("- `jraft`: settings of jraft", "| **relative to the best peer** | 2.4 |")
+                .contains(
+                        "| 1024 | 64, with values of 64 KiB |",
+                        "| `microraft` |" + " 40,000 (36,000-44,000) |".repeat(3) + " |\n")
+                .contains("| `jraft` |" + " 50,000 (45,000-55,000) |".repeat(4), "--value 65536")
                 .contains("| 8192 concurrent | 120,000 (110,000-130,000) | 23 | 9.0 |")
                 .contains("| 2,000 (1,900-2,100) |", "\n| killed | 10 | 210 |", "--side-by-side --windows 3 --rounds 2")
                 .contains("| RocksDB | 100,000 (72,000-140,000) | 2.0 | 23 |");
