@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class PromisedAlarm {
     private static final int TIMEOUTS_TO_COMPARE = 24;
+    private static final String NOT_READ = "Wrong States Are Not Read";
 
     private final Swarm swarm;
     private final Group group;
@@ -21,7 +22,9 @@ final class PromisedAlarm {
     private final Replica odd;
     private final List<Replica> others;
     private final boolean isExact;
+    private final boolean outvotesByResults;
     private final boolean mustBeOutvoted;
+    private final long startOfRun;
 
     private PromisedAlarm(Swarm swarm, Group group, boolean outvotesByResults) {
         this.swarm = swarm;
@@ -34,6 +37,8 @@ final class PromisedAlarm {
         Application application = swarm.application;
         this.isExact = application.isDeclared && !application.isOnDisk;
         boolean isRepeatable = !application.isOnDisk && !swarm.has(FeatureKind.TIMESTAMPED_CAPTURES);
+        this.outvotesByResults = outvotesByResults;
+        this.startOfRun = group.commitIndex() - (group.commitIndex() - 1) % Divergence.RUN;
         this.mustBeOutvoted =
                 (isExact || isRepeatable || outvotesByResults) && (voters.size() >= 3 || !voters.contains(odd.id()));
     }
@@ -42,7 +47,11 @@ final class PromisedAlarm {
         swarm.operator.differences.compareData(group); // ends earlier decisions, as the runbook's last step does
         swarm.operator.makeHealthy();
         enterCommonRun(swarm, group); // a removed member may rejoin meanwhile
-        new PromisedAlarm(swarm, group, outvotesByResults).diverge();
+        if (swarm.members(group).stream().allMatch(Replica::isCorrect)) {
+            new PromisedAlarm(swarm, group, outvotesByResults).diverge();
+        } else {
+            Divergence.requireEqualStates(swarm); // a member has rejoined with a wrong state
+        }
     }
 
     private void diverge() {
@@ -108,11 +117,24 @@ final class PromisedAlarm {
                 "Outvoted States Do Not Spread",
                 "a backup",
                 node().administration().backup());
-        // A peer that has fetched a snapshot since is no witness. The results then outvote this node without a proof.
-        boolean lacksWitness = node().health().reason().contains("cannot confirm a state");
-        if (isExact && !swarm.exempts(Exemption.UNPROVEN_OUTVOTING, lacksWitness)) {
-            requireRefusal("Wrong States Are Not Read", "a linearizable read", node().query(Bytes.EMPTY));
+        if (isExact && outvotesByResults) {
+            // A write can carry a peer past the entry of a survey. The results then outvote this node before the next
+            // survey has the proof.
+            swarm.await(group, NOT_READ, odd + " does not get all hashes", () -> !lacksHash() || lacksWitness());
         }
+        if (isExact && !swarm.exempts(Exemption.UNPROVEN_OUTVOTING, lacksWitness())) {
+            requireRefusal(NOT_READ, "a linearizable read", node().query(Bytes.EMPTY));
+        }
+    }
+
+    private boolean lacksHash() {
+        return node().health().reason().contains("no hash came from");
+    }
+
+    /** A peer that has fetched a snapshot since is no witness. The results then outvote this node without a proof. */
+    private boolean lacksWitness() {
+        return node().health().reason().contains("cannot confirm a state")
+                || (outvotesByResults && lacksHash() && others.stream().anyMatch(peer -> peer.copiedAt >= startOfRun));
     }
 
     private void requireRefusal(String property, String what, CompletableFuture<?> answer) {

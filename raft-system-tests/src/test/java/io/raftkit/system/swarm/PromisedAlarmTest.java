@@ -1,0 +1,101 @@
+package io.raftkit.system.swarm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkit.consensus.Message;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.NodeStatus;
+import io.raftkit.testkit.simulation.cluster.ClusterSettings;
+import io.raftkit.testkit.simulation.cluster.FaultSchedule;
+import io.raftkit.testkit.simulation.cluster.SimulatedCluster;
+import io.raftkit.testkit.simulation.cluster.SystemUnderTest;
+import io.raftkit.testkit.simulation.environment.SimulatedNetwork;
+import io.raftkit.testkit.simulation.observation.NodeView;
+import io.raftkit.testkit.simulation.observation.Observer;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The check passes with a correct product, in a healthy cluster of three. Even seeds outvote by results. */
+class PromisedAlarmTest {
+    private static Swarm start(long seed, FeatureKind feature) {
+        Swarm swarm = new Swarm(seed, Set.of(FeatureKind.DIVERGENCE, feature), new Coverage());
+        SimulatedCluster cluster = new SimulatedCluster(
+                seed,
+                ClusterSettings.healthy(3),
+                SystemUnderTest.standard().withExtension(swarm),
+                FaultSchedule.everything(),
+                "run this test",
+                new SplittableRandom(seed));
+        swarm.begin(cluster, 1);
+        swarm.application.isDeclared = feature == FeatureKind.SCHEMAS;
+        swarm.afterFaults(() -> {});
+        cluster.start();
+        swarm.operator.makeHealthy();
+        return swarm;
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {2, 4, 8})
+    void aMemberThatRejoinsWithAWrongStateIsRepaired(long seed) {
+        Swarm swarm = start(seed, FeatureKind.REJOINING);
+        Group group = swarm.standalone();
+        Replica wrong = swarm.members(group).stream()
+                .filter(member -> !member.node().equals(group.leader()))
+                .findFirst()
+                .orElseThrow();
+        wrong.failsNextCommand = true;
+        swarm.commit(group, 1);
+        swarm.await(group, "Set-up", "no wrong state", () -> !wrong.isCorrect());
+        swarm.await(group, "Set-up", "no snapshot", wrong.node().orElseThrow().snapshot()::isDone);
+        swarm.world().stop(wrong.id());
+        var removal =
+                group.leader().orElseThrow().administration().changeMembers(members -> members.without(wrong.id()));
+        swarm.await(group, "Set-up", "no removal", () -> removal.isDone() && !wrong.isMember());
+
+        group.observers().add(new Observer() {
+            @Override
+            public void changed(NodeView node, NodeStatus before, NodeStatus after) {
+                if (after.isLeader() && before.commitIndex() < 50 && after.commitIndex() >= 50) {
+                    swarm.later(0, () -> swarm.world().start(wrong.id()));
+                }
+            }
+        });
+        PromisedAlarm.check(swarm, group, true);
+
+        assertThat(swarm.members(group)).hasSize(3).allMatch(Replica::isCorrect);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {2, 4, 8})
+    void theProofMayNeedASecondSurvey(long seed) {
+        Swarm swarm = start(seed, FeatureKind.SCHEMAS);
+        Group group = swarm.standalone();
+        SimulatedNetwork network = swarm.standalone().cluster.network();
+        AtomicBoolean isHashLost = new AtomicBoolean();
+        group.observers().add(new Observer() {
+            @Override
+            public void sent(NodeView node, NodeId to, Message message) {
+                if (asksForHash(message)
+                        && !group.node(to).equals(group.leader())
+                        && isHashLost.compareAndSet(false, true)) {
+                    network.cut(to, node.id());
+                    swarm.later(3 * swarm.timeout(), network::restoreLinks);
+                }
+            }
+        });
+
+        PromisedAlarm.check(swarm, group, true);
+
+        assertThat(isHashLost).isTrue();
+    }
+
+    private static boolean asksForHash(Message message) {
+        return message instanceof Message.ChecksumsResponse report
+                && report.firstIndex() == 3
+                && report.lastIndex() == 0
+                && report.checksums().longAt(0) > 0;
+    }
+}
