@@ -58,6 +58,13 @@ class SnapshotOutageTest {
     /** The snapshots that members have offered on request. */
     private final List<Snapshot> offered = new ArrayList<>();
 
+    /** The fault that begins when n3 opens a snapshot that a newer one has replaced; null for none. */
+    private @Nullable Fault faultOfReplaced;
+
+    /** The number of the one listing that fails, counted from the beginning of that fault. */
+    private int failingListing;
+
+    private int listingsUntilFailure;
     private boolean areElectionsLost;
 
     /** Makes the snapshots of n3 differ from the others', as the order of a hash map may. */
@@ -87,7 +94,7 @@ class SnapshotOutageTest {
 
         @Override
         public Optional<Snapshot> latest() throws IOException {
-            if (attempts > 0 && fault == Fault.OPEN_AND_LIST) {
+            if (--listingsUntilFailure == 0 || (attempts > 0 && fault == Fault.OPEN_AND_LIST)) {
                 throw new IOException("status 503");
             }
             return attempts > 0 && fault == Fault.UNLISTED ? Optional.empty() : super.latest();
@@ -96,6 +103,11 @@ class SnapshotOutageTest {
         @Override
         public InputStream open(Snapshot snapshot) throws IOException {
             attempts++;
+            if (faultOfReplaced != null && !super.latest().equals(Optional.of(snapshot))) {
+                fault = faultOfReplaced;
+                listingsUntilFailure = failingListing;
+                faultOfReplaced = null;
+            }
             InputStream truncated = SnapshotStore.verified(snapshot, InputStream.nullInputStream());
             return switch (snapshot.equals(intact) ? Fault.NONE : fault) {
                 case NONE -> super.open(snapshot);
@@ -286,6 +298,24 @@ class SnapshotOutageTest {
         sendInSnapshot("c");
 
         assertWaitsAndThenHas("abc");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"OPEN, 1", "OPEN, 2", "MISSING, 1", "MISSING, 2"})
+    void failedListingDoesNotMakeAReplacedSnapshotLookLost(Fault given, int listing) {
+        fault = Fault.OPEN;
+        sendInSnapshot("b");
+        intactCopy = 2;
+        cluster.pass(Duration.ofSeconds(5));
+        write("c");
+        List.of("n1", "n2").forEach(id -> cluster.get(cluster.node(id).snapshot()));
+        faultOfReplaced = given;
+        failingListing = listing;
+
+        cluster.pass(Duration.ofSeconds(40));
+
+        assertThat(n3().failure()).isEmpty();
+        assertThat(cluster.text(n3().query(Bytes.EMPTY))).isEqualTo("abc");
     }
 
     @Test
