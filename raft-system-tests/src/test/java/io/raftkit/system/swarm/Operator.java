@@ -82,6 +82,7 @@ final class Operator {
     /** Begins the rounds in the present world. */
     void watch() {
         swarm.later(swarm.timeout(), () -> {
+            versions.forgetHealthyMembers();
             swarm.world().groups().forEach(group -> swarm.replicas(group).forEach(this::examine));
             swarm.world().groups().forEach(differences::round);
             if (startsMachines && swarm.world() instanceof HostWorld hosts) {
@@ -355,7 +356,7 @@ final class Operator {
             return;
         }
         if (node.status().isLeader() && versions.isDeadlocked(replica.group)) {
-            versions.install(replica.id(), swarm.application.latest - 1);
+            versions.rollBack(replica);
         } else {
             versions.continueRollout(replica.group);
         }

@@ -18,6 +18,9 @@ final class VersionRepair {
     private final Swarm swarm;
     private final Set<Group> confirmed = new HashSet<>();
 
+    /** The members that need a snapshot, and for which a leader was rolled back. */
+    private final Set<Replica> awaited = new HashSet<>();
+
     VersionRepair(Swarm swarm) {
         this.swarm = swarm;
     }
@@ -35,6 +38,9 @@ final class VersionRepair {
 
     /** Upgrades one more member, or confirms the version once all have it. */
     void continueRollout(Group group) {
+        if (swarm.world().groups().stream().anyMatch(this::awaitsMember)) {
+            return; // groups share their machines
+        }
         group.members().stream()
                 .map(Member::id)
                 .filter(member -> swarm.application.releaseOn(member) < swarm.application.latest)
@@ -42,8 +48,31 @@ final class VersionRepair {
                 .ifPresentOrElse(this::upgrade, () -> group.leader().ifPresent(leader -> confirm(group, leader)));
     }
 
-    /** Whether all members run the new version, but one cannot declare it without the snapshot that waits for it. */
+    /** Rolls a leader back until the members that need a snapshot are healthy, as LIMITATIONS.md advises. */
+    void rollBack(Replica leader) {
+        swarm.members(leader.group).stream()
+                .filter(member ->
+                        member.node().filter(VersionRepair::needsSnapshot).isPresent())
+                .forEach(awaited::add);
+        install(leader.id(), swarm.application.latest - 1);
+    }
+
+    /** Called in each round of the operator. */
+    void forgetHealthyMembers() {
+        awaited.removeIf(member -> member.node()
+                .filter(node -> node.health().isReady() && !needsSnapshot(node))
+                .isPresent());
+    }
+
+    private boolean awaitsMember(Group group) {
+        return swarm.members(group).stream().anyMatch(awaited::contains);
+    }
+
+    /** Whether the rollout cannot end, because a member needs a snapshot that waits for the new version. */
     boolean isDeadlocked(Group group) {
+        if (awaitsMember(group)) {
+            return true; // the leadership may have moved to a member that was not rolled back
+        }
         return !swarm.hasFaults()
                 && swarm.members(group).stream()
                         .allMatch(member -> swarm.application.releaseOn(member.id()) == swarm.application.latest)
