@@ -5,11 +5,12 @@ import io.raftkit.model.Levels;
 import io.raftkit.testkit.simulation.environment.Draw;
 import io.raftkit.testkit.simulation.environment.Machine;
 import io.raftkit.testkit.simulation.observation.FaultKind;
+import java.util.List;
 
 /**
  * Version 2 changes the logic behind a guard, and with schemas also the types. Its rollout begins under faults or in a
  * healthy cluster, with clean stops or kills. Under faults, a node may stop with advice. In a healthy cluster none
- * may, and the version must become active.
+ * may, unless all its peers withhold their snapshots, and the version must become active.
  */
 final class ApplicationUpgrades extends Feature {
     static final String STOPS_NO_NODE = "Rollout Stops No Node";
@@ -65,11 +66,32 @@ final class ApplicationUpgrades extends Feature {
         boolean lacksCommand = application.second.codec().equals(Release.REMOVES_COMMAND.codec())
                 && VersionRepair.asksForRollback(failure);
         replica.group.expect(
-                !lacksCommand || !isInHealthyCluster || !replica.isMember(),
+                !lacksCommand
+                        || !isInHealthyCluster
+                        || !replica.isMember()
+                        || swarm.exempts(Exemption.PEERS_IN_MINORITY, hasOnlyPeersInMinority(replica)),
                 STOPS_NO_NODE,
                 () -> replica + " stops, although it has healthy peers. Version 2 has "
                         + application.second.initial().getClass().getSimpleName() + ": " + failure.getMessage());
         return lacksCommand;
+    }
+
+    /**
+     * A member whose results were in the minority leaves snapshots to the majority, even after most of that majority
+     * has left the group. Its alarm stays if the states cannot be compared, so the operator regards it as healthy.
+     */
+    private boolean hasOnlyPeersInMinority(Replica replica) {
+        List<Replica> peers = swarm.members(replica.group).stream()
+                .filter(member -> !member.equals(replica))
+                .toList();
+        return !peers.isEmpty() && peers.stream().allMatch(ApplicationUpgrades::isInMinority);
+    }
+
+    /** Only a node that knows a majority against its results advises its own rebuild. */
+    private static boolean isInMinority(Replica replica) {
+        return replica.node()
+                .filter(node -> node.health().reason().contains("raftkit member rebuild " + replica.id()))
+                .isPresent();
     }
 
     @Override
@@ -92,6 +114,7 @@ final class ApplicationUpgrades extends Feature {
                 }
                 upgrade(machine);
                 swarm.operator.makeHealthy();
+                repeatIfRolledBack(machine);
             }
         }
         isInHealthyCluster = false;
@@ -100,6 +123,19 @@ final class ApplicationUpgrades extends Feature {
                 swarm.operator.awaitActivation(group);
             }
             swarm.coverage.add(FeatureKind.UPGRADES);
+        }
+    }
+
+    /** After a stop at a removed command and the rollback, the advice asks for a snapshot and another upgrade. */
+    private void repeatIfRolledBack(Machine machine) {
+        if (application.versionOn(machine.id()) == 1) {
+            swarm.operator.versions.upgrade(machine.id());
+            swarm.await(
+                    swarm.world().groups().get(0),
+                    Operator.NO_DEAD_END,
+                    "a snapshot on " + machine.id() + " does not end",
+                    () -> application.versionOn(machine.id()) == 2);
+            swarm.operator.makeHealthy();
         }
     }
 

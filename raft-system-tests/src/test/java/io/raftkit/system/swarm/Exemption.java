@@ -41,6 +41,9 @@ public enum Exemption {
     REPLAY_WITHOUT_CHECKPOINT(
             "a release without its guard replays old commands, on a member with an alarm or no snapshots",
             "reference/SETTINGS.md#checkpoints"),
+    PEERS_IN_MINORITY(
+            "a member stops at a removed command, because its peers report differing results and give no snapshot",
+            "reference/VERSION_RULES.md#removed-commands"),
     OUTRUN_TRANSFER(
             "with a tiny transferLogBytes, new snapshots displace the one being sent, so the clients pause",
             "guides/SNAPSHOTS.md#transfer-to-another-server"),
