@@ -252,6 +252,20 @@ class PlacementTest {
         assertVoters("n4", "n5", "n6");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void pendingDeletionAlsoAsksTheMembersAndTheClusterOfALaterStep(boolean isOfEarlierCluster) {
+        hosts.start("n5");
+        hosts.host("n4").group(A).join(endpoint("n5")).start();
+        ClusterId earlier = isOfEarlierCluster ? new ClusterId(new UUID(1, 2)) : cluster;
+        Step outdated = new Step.Discard(A, earlier, incarnation("n4"), endpoints("n5"));
+        var unused = LocalHost.of(hosts.host("n4")).run(outdated);
+
+        run("n4", discard("n4", "n2"));
+
+        assertThat(hosts.host("n4").stored()).isEmpty();
+    }
+
     @Test
     void followerConfirmsARemovalIfTheAskerDoesNotKnowTheLeader() {
         kill("n1");

@@ -11,11 +11,14 @@ import io.raftkit.host.placement.PlacementMessage.State;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
+import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -46,7 +49,7 @@ final class OrphanReplicaCleaner {
     CompletableFuture<Void> begin(Step.Discard step) {
         GroupId group = step.group();
         Discard present = byGroup.get(group);
-        if (present != null && present.question.incarnation().equals(step.incarnation())) {
+        if (present != null && present.isDeleting && present.incarnation.equals(step.incarnation())) {
             return present.result;
         }
         if (!context.replicas().isStored(group)) {
@@ -60,16 +63,15 @@ final class OrphanReplicaCleaner {
         if (step.cluster().equals(ClusterId.NONE) || !(own.equals(ClusterId.NONE) || own.equals(step.cluster()))) {
             throw new InvalidRequestException(context.keeps(group, "it does not belong to cluster " + step.cluster()));
         }
-        Discard discard = new Discard(replica, step);
-        Runnable forget = context.reach(step.members());
+        if (present != null && present.incarnation.equals(step.incarnation())) {
+            return present.add(step);
+        }
+        Discard discard = new Discard(replica);
         byGroup.put(group, discard);
-        var unused = discard.result.whenComplete((nothing, failure) -> {
-            byGroup.remove(group, discard);
-            forget.run();
-        });
+        var unused = discard.result.whenComplete((nothing, failure) -> byGroup.remove(group, discard));
         context.loop()
                 .schedule(own.equals(ClusterId.NONE) ? context.timeouts(TIMEOUTS_OF_AN_ADMISSION) : 0, discard::ask);
-        return discard.result;
+        return discard.add(step);
     }
 
     /** Cancels the deletion of a replica that a move needs. Returns false if the deletion has already started. */
@@ -84,7 +86,7 @@ final class OrphanReplicaCleaner {
 
     void received(Report report) {
         byGroup.values().stream()
-                .filter(discard -> discard.question.number() == report.number() && !discard.isDeleting)
+                .filter(discard -> discard.number == report.number() && !discard.isDeleting)
                 .findAny()
                 .ifPresent(discard -> discard.answered(report));
     }
@@ -112,34 +114,48 @@ final class OrphanReplicaCleaner {
 
     private final class Discard {
         final CompletableFuture<Void> result = new CompletableFuture<>();
-        final long begunAt = context.now();
+        final long number = context.nonce();
+        final Set<Step.Discard> steps = new LinkedHashSet<>();
         final Replica replica;
-        final Question question;
-        final List<Endpoint> members;
+        final Incarnation incarnation;
+        final boolean isEmpty;
+        long lastAddedAt;
         boolean isDeleting;
 
-        Discard(Replica replica, Step.Discard step) {
+        Discard(Replica replica) {
             this.replica = replica;
-            this.question = new Question(
-                    context.nonce(),
-                    step.group(),
-                    step.cluster(),
-                    step.incarnation(),
-                    replica.status().lastIndex() == 0);
-            this.members = step.members();
+            this.incarnation = replica.node().incarnation();
+            this.isEmpty = replica.status().lastIndex() == 0;
+        }
+
+        /** Asks the members of this step too, because those of an earlier step may all have left the group. */
+        CompletableFuture<Void> add(Step.Discard step) {
+            if (steps.add(step)) {
+                lastAddedAt = context.now();
+                Runnable forget = context.reach(step.members());
+                var unused = result.whenComplete((nothing, failure) -> forget.run());
+            }
+            return result;
         }
 
         void ask() {
             if (result.isDone() || isDeleting) {
                 return;
             }
-            if (context.isOver(begunAt, Move.MAX_TIMEOUTS_OF_A_CHANGE)) {
+            if (context.isOver(lastAddedAt, Move.MAX_TIMEOUTS_OF_A_CHANGE)) {
+                List<Endpoint> members = steps.stream()
+                        .flatMap(step -> step.members().stream())
+                        .distinct()
+                        .toList();
                 result.completeExceptionally(new UnreachableException(context.keeps(
                         replica.group(),
                         "no leader among " + members
                                 + " has confirmed its removal. Repeat this when the group has a leader")));
             } else {
-                context.sendToGroup(replica.status(), members, question);
+                for (Step.Discard step : steps) {
+                    Question question = new Question(number, step.group(), step.cluster(), incarnation, isEmpty);
+                    context.sendToGroup(replica.status(), step.members(), question);
+                }
                 context.loop().schedule(context.heartbeat(), this::ask);
             }
         }
