@@ -41,16 +41,22 @@ final class Configurations {
         history.removeIf(at -> at.index() > index);
     }
 
-    /** Replaces all configurations up to {@code index} by the one of a snapshot that ends there. */
+    /** Replaces the configurations up to {@code index}, all committed, by the one of a snapshot that ends there. */
     void reset(long index, At configuration) {
-        history.removeIf(at -> at.index() <= index);
+        removeBefore(index + 1);
         history.addFirst(configuration);
     }
 
     /** Removes configurations that were already replaced at {@code index}. */
     void compact(long index) {
         At inForce = committed(index);
-        while (inForce != null && history.getFirst().index() < inForce.index()) {
+        if (inForce != null) {
+            removeBefore(inForce.index());
+        }
+    }
+
+    private void removeBefore(long index) {
+        while (!history.isEmpty() && history.getFirst().index() < index) {
             List<Incarnation> all = Stream.concat(former.stream(), incarnations(history.removeFirst()))
                     .distinct()
                     .toList();

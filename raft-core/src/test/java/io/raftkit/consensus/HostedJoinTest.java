@@ -9,11 +9,16 @@ import static io.raftkit.consensus.TestCore.N2;
 import static io.raftkit.consensus.TestCore.N4;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
+import io.raftkit.model.EntryType;
+import io.raftkit.model.LogEntry;
 import io.raftkit.model.Member;
 import io.raftkit.model.Suffrage;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests to join a group on hosts. */
 class HostedJoinTest {
@@ -38,6 +43,35 @@ class HostedJoinTest {
         Member another = APPLICANT.with(incarnation("another"));
         leader.receives(N4, new Message.Join(another));
         assertThat(leader.status().configuration()).isEqualTo(THREE.with(another));
+    }
+
+    @Test
+    void aRemovedReplicaIsRefusedAfterARestartFromASnapshot() {
+        TestCore leader = TestCore.of(3)
+                .configuration(2, THREE.with(APPLICANT))
+                .configuration(3, THREE)
+                .log(1, 1, 1, 1)
+                .snapshot("4@1", THREE)
+                .hosted(BEATS)
+                .start()
+                .leads();
+
+        leader.receives(N4, new Message.Join(APPLICANT));
+
+        assertThat(leader.status().configuration()).isEqualTo(THREE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSnapshotThatReplacesTheLogLeavesOnlyCommittedMembersRemembered(boolean isCommitted) {
+        Server server = Given.server(1, null);
+        Bytes joined = THREE.with(APPLICANT).encode();
+        server.append(List.of(LogEntry.of(Given.at("2@1"), EntryType.CONFIGURATION, 0, joined)));
+        server.commitTo(isCommitted ? 2 : 1);
+
+        server.install(Given.snapshot("9@1", 3));
+
+        assertThat(server.hasBeenMember(APPLICANT.incarnation())).isEqualTo(isCommitted);
     }
 
     /** A leader that answered itself would handle its own refusal as the next request, without end. */
