@@ -305,6 +305,11 @@ final class Operator {
                 }
             }
             case LOG_DISK_HUNG -> replaceDisk(replica);
+            case LOG_DISK_FULL -> { // a disk that hangs cannot report that it has space again
+                if (!replica.machine.faults().isFull() && node.health().reason().contains("the disk hangs")) {
+                    replaceDisk(replica);
+                }
+            }
             case REMOVED -> { // a member that was added again cannot learn that while its disk hangs
                 if (replica.isMember() && node.health().reason().contains("the disk hangs")) {
                     replaceDisk(replica);
@@ -312,7 +317,6 @@ final class Operator {
             }
             // These end by themselves, or with the fault that has caused them.
             case NONE,
-                    LOG_DISK_FULL,
                     STATE_DISK_FULL,
                     STATE_DISK_HUNG,
                     STATE_MACHINE_HUNG,

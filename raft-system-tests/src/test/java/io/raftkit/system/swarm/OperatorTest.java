@@ -56,6 +56,26 @@ class OperatorTest {
     }
 
     @Test
+    void replacesADiskThatBeganToHangWhileItWasFull() {
+        HostWorld world = HostWorld.startManaged(deployment(1), random);
+        Swarm swarm = new Swarm(0, Set.of(), new Coverage());
+        swarm.begin(world.machines(), 0);
+        swarm.operator.makeHealthy();
+        Group group = world.groups().get(0);
+        var faults = world.machines().all().get(0).faults();
+        faults.fill(Long.MAX_VALUE);
+        swarm.write(group);
+        world.run(10 * world.machines().timeout(), () -> false);
+        assertThat(group.node(N1).orElseThrow().health().cause()).isEqualTo(Cause.LOG_DISK_FULL);
+
+        faults.hangForGood(true);
+        faults.heal();
+        swarm.operator.makeHealthy();
+
+        assertThat(faults.hangsForGood()).isFalse();
+    }
+
+    @Test
     void adviceRemovesTheTargetOfAFailedMoveThatKnowsOnlyFormerMembers() {
         HostWorld world = FailedMove.strandTarget(deployment(5), random, false);
         Group group = world.groups().get(0);
