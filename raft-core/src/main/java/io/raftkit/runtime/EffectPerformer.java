@@ -129,7 +129,8 @@ final class EffectPerformer implements Effect.Visitor {
 
     @Override
     public void fetchSnapshot(Effect.FetchSnapshot effect) {
-        snapshotInstaller.onOffer(effect, status.ofLastTurn());
+        boolean isLogCompeting = log.competesWith(effect.message().snapshot());
+        snapshotInstaller.onOffer(effect, status.ofLastTurn(), isLogCompeting);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.raftkit.consensus.Effect;
 import io.raftkit.consensus.Input;
 import io.raftkit.consensus.RaftCore;
 import io.raftkit.model.LogEntry;
+import io.raftkit.model.Snapshot;
 import io.raftkit.runtime.health.Gauges;
 import io.raftkit.runtime.health.ServiceProbe;
 import io.raftkit.runtime.node.DiskPolicy;
@@ -86,6 +87,14 @@ final class LogWriter {
 
     void compact(Effect.Compact effect) {
         log.compact(effect.upTo());
+    }
+
+    /**
+     * Whether pending writes may take the space that the snapshot store would free to receive this snapshot. No
+     * snapshot would then fit, and the log could never be compacted.
+     */
+    boolean competesWith(Snapshot offered) {
+        return disk.isTightFor(offered.sizeBytes()) && !log.areAllWritesDurable();
     }
 
     private void reportWhenDurable(

@@ -86,6 +86,7 @@ final class PeerSender {
     }
 
     void sendSnapshot(Effect.SendSnapshot effect) {
+        replicator.dropUnsent(effect.to());
         long silence = core.followers().stream()
                 .filter(follower -> follower.id().equals(effect.to()) && follower.hasResponded())
                 .mapToLong(RaftCore.Replica::silentNanos)

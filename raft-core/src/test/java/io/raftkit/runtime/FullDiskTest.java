@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.RaftNode;
 import io.raftkit.consensus.Message;
+import io.raftkit.damage.SnapshotRoom;
 import io.raftkit.error.DiskFullException;
 import io.raftkit.error.RaftException;
 import io.raftkit.fixtures.BareSnapshotStore;
@@ -18,11 +19,14 @@ import io.raftkit.model.SnapshotMetadata;
 import io.raftkit.spi.DiskListener;
 import io.raftkit.spi.LogWrite;
 import io.raftkit.spi.NodeListener;
+import io.raftkit.spi.Verifiable;
+import io.raftkit.spi.Verifier;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -63,6 +67,25 @@ class FullDiskTest {
         }
     }
 
+    /** Snapshots in memory, whose store claims to free space as a store of files does. */
+    private static final class SpaceFreeingStore extends BareSnapshotStore
+            implements Verifiable, Verifier, SnapshotRoom.Source {
+        @Override
+        public Verifier verifier() {
+            return this;
+        }
+
+        @Override
+        public Pass begin() throws IOException {
+            return Verifier.NONE.begin();
+        }
+
+        @Override
+        public Optional<SnapshotRoom> room() {
+            return Optional.empty();
+        }
+    }
+
     private RaftNode start(String id, String... members) {
         FillableLog log = new FillableLog();
         logs.put(NodeId.of(id), log);
@@ -71,6 +94,7 @@ class FullDiskTest {
                 builder -> builder.members(members)
                         .stateMachine(new Echo())
                         .log(log)
+                        .snapshots(new SpaceFreeingStore())
                         .transport(
                                 cluster.losing(id, message -> losesTimeoutNow && message instanceof Message.TimeoutNow))
                         .listener(new NodeListener() {
@@ -172,6 +196,39 @@ class FullDiskTest {
 
         assertThat(failsOnce).isFalse();
         assertThat(node.status().firstIndex()).isEqualTo(last + 1);
+    }
+
+    /** Lets the leader offer a snapshot to a follower that has no room to spare, and a write that is not durable. */
+    private RaftNode offerSnapshotDuringAWrite() {
+        startThree();
+        RaftNode leader = leader();
+        RaftNode follower = followers().get(0);
+        Objects.requireNonNull(logs.get(follower.id())).space = new CompletableFuture<>();
+        disk(follower).usable(0);
+        cluster.get(leader.propose(COMMAND));
+        loop.runFor(SECOND / 100);
+        cluster.cut(follower.id().value(), VirtualCluster.HEARTBEAT.multipliedBy(3));
+        cluster.get(leader.propose(COMMAND));
+        disk(leader).runsShort();
+        loop.runFor(5 * SECOND);
+        return follower;
+    }
+
+    @Test
+    void downloadOnATightDiskWaitsForTheWritesOfTheLog() {
+        RaftNode follower = offerSnapshotDuringAWrite();
+        assertThat(follower.status().snapshotIndex()).isZero();
+
+        Objects.requireNonNull(logs.get(follower.id())).space.complete(null);
+        loop.runFor(5 * SECOND);
+        assertThat(follower.status().snapshotIndex()).isEqualTo(leader().status().snapshotIndex());
+    }
+
+    @Test
+    void downloadDoesNotWaitForWritesThatWaitForSpace() {
+        RaftNode follower = offerSnapshotDuringAWrite();
+        fill(List.of(follower), 2);
+        assertThat(follower.status().snapshotIndex()).isEqualTo(leader().status().snapshotIndex());
     }
 
     @Test

@@ -126,6 +126,15 @@ class InFlightTest {
     }
 
     @Test
+    void aFollowerThatNeedsASnapshotGetsNoEntryThatWasHeldBack() {
+        Replicator replicator = replicator(3);
+        replicator.replicate(new Effect.Replicate(FOLLOWER, 1, 0, LogId.ZERO, new LogId(1, ENTRIES), 0));
+        replicator.dropUnsent(FOLLOWER);
+        replicator.acknowledged(FOLLOWER, 3, 0);
+        assertThat(sent.lastIndexes).containsExactly(1L, 2L, 3L);
+    }
+
+    @Test
     void anInquiryNamesNoEntryThatIsStillHeldBack() {
         Replicator replicator = replicator(3);
         LogId last = new LogId(1, ENTRIES);

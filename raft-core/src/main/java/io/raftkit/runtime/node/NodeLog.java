@@ -53,8 +53,8 @@ public final class NodeLog {
     }
 
     /**
-     * Whether all writes are durable. Called after the raft loop has ended. Checking the last write is enough, because
-     * writes complete in order and none succeeds after a failure.
+     * Whether all writes are durable. On the raft loop, or after it has ended. Checking the last write is enough,
+     * because writes complete in order and none succeeds after a failure.
      */
     public boolean areAllWritesDurable() {
         CompletableFuture<Void> last = lastWrite.toCompletableFuture();

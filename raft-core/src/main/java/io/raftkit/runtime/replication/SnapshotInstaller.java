@@ -58,8 +58,15 @@ public final class SnapshotInstaller {
         this.settings = settings;
     }
 
-    /** Fetches the snapshot that the leader offers, or refuses it. The leader repeats the offer with each heartbeat. */
-    public void onOffer(Effect.FetchSnapshot offer, NodeStatus status) {
+    /**
+     * Fetches the snapshot that the leader offers, or refuses it. The leader repeats the offer with each heartbeat.
+     *
+     * @param isLogCompeting whether pending writes of the log may take the space that the store frees for the snapshot
+     */
+    public void onOffer(Effect.FetchSnapshot offer, NodeStatus status, boolean isLogCompeting) {
+        if (isLogCompeting && receiver.freesSpace()) {
+            return;
+        }
         if (!durability.keepsWholeLog()) {
             receiver.onOffer(offer, status.commitIndex());
             return;
