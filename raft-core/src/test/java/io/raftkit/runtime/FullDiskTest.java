@@ -221,14 +221,16 @@ class FullDiskTest {
 
         Objects.requireNonNull(logs.get(follower.id())).space.complete(null);
         loop.runFor(5 * SECOND);
-        assertThat(follower.status().snapshotIndex()).isEqualTo(leader().status().snapshotIndex());
+        assertThat(follower.status().snapshotIndex())
+                .isEqualTo(leader().status().snapshotIndex());
     }
 
     @Test
     void downloadDoesNotWaitForWritesThatWaitForSpace() {
         RaftNode follower = offerSnapshotDuringAWrite();
         fill(List.of(follower), 2);
-        assertThat(follower.status().snapshotIndex()).isEqualTo(leader().status().snapshotIndex());
+        assertThat(follower.status().snapshotIndex())
+                .isEqualTo(leader().status().snapshotIndex());
     }
 
     @Test
