@@ -16,6 +16,7 @@ import io.raftkit.fixtures.Text;
 import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.fixtures.VirtualHosts;
 import io.raftkit.memory.MemorySnapshotStore;
+import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.GroupId;
@@ -264,6 +265,24 @@ class PlacementTest {
         run("n4", discard("n4", "n2"));
 
         assertThat(hosts.host("n4").stored()).isEmpty();
+    }
+
+    @Test
+    void answerOfAnotherClusterDeletesNoReplicaThatHasJoinedMeanwhile() {
+        hosts.start("n5");
+        hosts.create("a", "n5");
+        hosts.await("a leader on n5", () -> hosts.node("n5", "a").status().isLeader());
+        for (int i = 0; i < 20; i++) { // the other cluster's configuration gets the higher index
+            hosts.result(hosts.node("n5", "a").propose(Bytes.EMPTY));
+        }
+        hosts.result(hosts.node("n5", "a").administration().changeMembers(now -> now.withLeaseMillis(1)));
+        ClusterId other = hosts.node("n5", "a").status().configuration().clusterId();
+        hosts.host("n4").group(A).join(endpoint("n2")).start();
+
+        Step discard = new Step.Discard(A, other, incarnation("n4"), endpoints("n5"));
+        assertThatThrownBy(() -> run("n4", discard)).hasMessageContaining("has joined cluster " + cluster);
+
+        assertThat(hosts.read("n4", "a")).isEqualTo("x");
     }
 
     @Test

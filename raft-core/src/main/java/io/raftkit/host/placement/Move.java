@@ -196,7 +196,7 @@ final class Move {
             drivenElsewhereAt = reportedAt;
         }
         if (state == State.DONE && deletesSource) {
-            context.delete(replica, report.index(), result);
+            context.delete(replica, order.cluster(), report.index(), result);
         } else if (state == State.DONE) {
             result.complete(null);
         } else if (state.isFinal() || state == State.SLOW) {

@@ -15,10 +15,10 @@ import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -86,7 +86,7 @@ final class OrphanReplicaCleaner {
 
     void received(Report report) {
         byGroup.values().stream()
-                .filter(discard -> discard.number == report.number() && !discard.isDeleting)
+                .filter(discard -> discard.steps.containsKey(report.number()) && !discard.isDeleting)
                 .findAny()
                 .ifPresent(discard -> discard.answered(report));
     }
@@ -114,8 +114,10 @@ final class OrphanReplicaCleaner {
 
     private final class Discard {
         final CompletableFuture<Void> result = new CompletableFuture<>();
-        final long number = context.nonce();
-        final Set<Step.Discard> steps = new LinkedHashSet<>();
+
+        /** The steps, by the numbers of their questions. */
+        final Map<Long, Step.Discard> steps = new LinkedHashMap<>();
+
         final Replica replica;
         final Incarnation incarnation;
         final boolean isEmpty;
@@ -130,7 +132,8 @@ final class OrphanReplicaCleaner {
 
         /** Asks the members of this step too, because those of an earlier step may all have left the group. */
         CompletableFuture<Void> add(Step.Discard step) {
-            if (steps.add(step)) {
+            if (!steps.containsValue(step)) {
+                steps.put(context.nonce(), step);
                 lastAddedAt = context.now();
                 Runnable forget = context.reach(step.members());
                 var unused = result.whenComplete((nothing, failure) -> forget.run());
@@ -143,7 +146,7 @@ final class OrphanReplicaCleaner {
                 return;
             }
             if (context.isOver(lastAddedAt, Move.MAX_TIMEOUTS_OF_A_CHANGE)) {
-                List<Endpoint> members = steps.stream()
+                List<Endpoint> members = steps.values().stream()
                         .flatMap(step -> step.members().stream())
                         .distinct()
                         .toList();
@@ -152,10 +155,10 @@ final class OrphanReplicaCleaner {
                         "no leader among " + members
                                 + " has confirmed its removal. Repeat this when the group has a leader")));
             } else {
-                for (Step.Discard step : steps) {
+                steps.forEach((number, step) -> {
                     Question question = new Question(number, step.group(), step.cluster(), incarnation, isEmpty);
                     context.sendToGroup(replica.status(), step.members(), question);
-                }
+                });
                 context.loop().schedule(context.heartbeat(), this::ask);
             }
         }
@@ -163,7 +166,9 @@ final class OrphanReplicaCleaner {
         void answered(Report report) {
             if (report.state() == State.DONE) {
                 isDeleting = true;
-                context.delete(replica, report.index(), result);
+                ClusterId cluster =
+                        Objects.requireNonNull(steps.get(report.number())).cluster();
+                context.delete(replica, cluster, report.index(), result);
             } else {
                 result.completeExceptionally(
                         new InvalidRequestException(context.keeps(replica.group(), report.reason())));

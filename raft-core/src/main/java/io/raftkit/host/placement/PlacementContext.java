@@ -12,6 +12,7 @@ import io.raftkit.model.GroupId;
 import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.runtime.node.Peers;
 import io.raftkit.runtime.request.IndexedAnswer;
 import io.raftkit.spi.EventLoop;
 import java.util.List;
@@ -124,14 +125,18 @@ record PlacementContext(
     }
 
     /**
-     * Deletes a replica that is absent from the configuration at index {@code removedBy}, unless it has been re-added
-     * since.
+     * Deletes a replica that is absent from the configuration of {@code cluster} at index {@code removedBy}, unless it
+     * has been re-added since, or has joined another cluster.
      */
-    void delete(Replica replica, long removedBy, CompletableFuture<Void> result) {
+    void delete(Replica replica, ClusterId cluster, long removedBy, CompletableFuture<Void> result) {
         runApart(
                 result,
                 () -> replicas.remove(replica, () -> {
                     NodeStatus status = replica.status();
+                    ClusterId own = status.configuration().clusterId();
+                    if (Peers.areDifferent(own, cluster)) {
+                        throw new InvalidRequestException(keeps(replica.group(), "it has joined cluster " + own));
+                    }
                     if (status.configurationIndex() > removedBy
                             && status.configuration().isOf(id(), replica.node().incarnation())) {
                         throw new InvalidRequestException(
