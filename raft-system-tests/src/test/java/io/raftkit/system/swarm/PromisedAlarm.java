@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 
 /**
  * In a healthy group, one member or all others apply a command wrongly, in a run that all compare. Checks what ADR 0031
@@ -134,7 +135,14 @@ final class PromisedAlarm {
     /** A peer that has fetched a snapshot since is no witness. The results then outvote this node without a proof. */
     private boolean lacksWitness() {
         return node().health().reason().contains("cannot confirm a state")
-                || (outvotesByResults && lacksHash() && others.stream().anyMatch(peer -> peer.copiedAt >= startOfRun));
+                || (outvotesByResults
+                        && others.stream().anyMatch(peer -> peer.copiedAt >= startOfRun && lacksHashOf(peer)));
+    }
+
+    private boolean lacksHashOf(Replica peer) {
+        return Pattern.compile("no hash came from [^.;]*\\b" + peer.id() + "\\b")
+                .matcher(node().health().reason())
+                .find();
     }
 
     private void requireRefusal(String property, String what, CompletableFuture<?> answer) {
