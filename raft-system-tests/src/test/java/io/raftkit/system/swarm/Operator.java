@@ -306,7 +306,7 @@ final class Operator {
             }
             case LOG_DISK_HUNG -> replaceDisk(replica);
             case LOG_DISK_FULL -> { // a disk that hangs cannot report that it has space again
-                if (!replica.machine.faults().isFull() && node.health().reason().contains("the disk hangs")) {
+                if (!replica.machine.faults().isFull() && node.health().reason().contains("the disk may hang")) {
                     replaceDisk(replica);
                 }
             }
