@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
@@ -120,7 +121,8 @@ class ReorderingNetworkTest {
         LogEntry entry = LogEntry.of(new LogId(7, 1), EntryType.COMMAND, 0, Bytes.utf8("foreign"));
         Message foreign = new Message.AppendEntries(7, 1, LogId.ZERO, List.of(entry), 0);
         ClusterId other = new ClusterId(new UUID(9, 9));
-        receivers.get("n3").receive(NodeId.of("n9"), new Envelope(GroupId.DEFAULT, other, foreign));
+        Transport.Receiver n3 = Objects.requireNonNull(receivers.get("n3"));
+        n3.receive(NodeId.of("n9"), new Envelope(GroupId.DEFAULT, other, foreign));
 
         fallBehind(500);
         catchUp(10);
