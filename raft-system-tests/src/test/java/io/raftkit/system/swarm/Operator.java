@@ -359,7 +359,7 @@ final class Operator {
         if (!node.risks().toString().contains(VersionRepair.PAUSED_SNAPSHOTS)) {
             return;
         }
-        if (node.status().isLeader() && versions.isDeadlocked(replica.group)) {
+        if (VersionRepair.isSourceOfSnapshots(replica.group, node) && versions.isDeadlocked(replica.group)) {
             versions.rollBack(replica);
         } else {
             versions.continueRollout(replica.group);

@@ -18,7 +18,7 @@ final class VersionRepair {
     private final Swarm swarm;
     private final Set<Group> confirmed = new HashSet<>();
 
-    /** The members that need a snapshot, and for which a leader was rolled back. */
+    /** The members that need a snapshot, and for which another member was rolled back. */
     private final Set<Replica> awaited = new HashSet<>();
 
     VersionRepair(Swarm swarm) {
@@ -48,13 +48,13 @@ final class VersionRepair {
                 .ifPresentOrElse(this::upgrade, () -> group.leader().ifPresent(leader -> confirm(group, leader)));
     }
 
-    /** Rolls a leader back until the members that need a snapshot are healthy, as LIMITATIONS.md advises. */
-    void rollBack(Replica leader) {
-        swarm.members(leader.group).stream()
+    /** Rolls a source of snapshots back until the members that need one are healthy, as its risk advises. */
+    void rollBack(Replica source) {
+        swarm.members(source.group).stream()
                 .filter(member ->
                         member.node().filter(VersionRepair::needsSnapshot).isPresent())
                 .forEach(awaited::add);
-        install(leader.id(), swarm.application.latest - 1);
+        install(source.id(), swarm.application.latest - 1);
     }
 
     /** Called in each round of the operator. */
@@ -79,6 +79,13 @@ final class VersionRepair {
                 && swarm.members(group).stream()
                         .flatMap(member -> member.node().stream())
                         .anyMatch(VersionRepair::needsSnapshot);
+    }
+
+    /** The leader gives snapshots. If it needs one itself, only another member can. */
+    static boolean isSourceOfSnapshots(Group group, RaftNode node) {
+        return node.status().isLeader()
+                || (!needsSnapshot(node)
+                        && group.leader().filter(VersionRepair::needsSnapshot).isPresent());
     }
 
     private static boolean needsSnapshot(RaftNode node) {
