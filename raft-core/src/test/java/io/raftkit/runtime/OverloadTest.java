@@ -198,6 +198,23 @@ class OverloadTest {
         assertThat(served).isGreaterThan(170);
     }
 
+    @ParameterizedTest
+    @CsvSource({"leader, 7", "leader, 9", "follower, 7", "all, 9"})
+    void oneStallOfTheFollowersDisksFailsNoCommand(String kind, int seconds) {
+        start();
+        var send = sender(kind, Bytes.wrap(new byte[5_000]));
+        callers.offer(500, 2, send);
+
+        disks.forEach(
+                (id, disk) -> disk.sync = id.equals(cluster.leaderId()) ? disk.sync : Duration.ofSeconds(seconds));
+        cluster.loop.schedule(100_000_000, () -> disks.values().forEach(disk -> disk.sync = Duration.ofMillis(2)));
+        callers.offer(500, 12, send);
+        callers.pass(1);
+
+        assertThat(callers.failures).isEmpty();
+        assertThat(callers.successes).isGreaterThan(6_500).isEqualTo(applied);
+    }
+
     @Test
     void aLeaderWhoseSyncsAloneStaySlowHandsOver() {
         start();

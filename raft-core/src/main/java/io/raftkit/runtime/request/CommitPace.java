@@ -52,6 +52,11 @@ final class CommitPace {
     private long syncNanos;
 
     private long throttledUntil;
+    private long measuredAt;
+
+    /** The end of the last 3 s or more in which commands of this group were on the way, and none was settled. */
+    private long stallEndedAt;
+
     private volatile long lastLatency;
     private volatile Limits limits = new Limits(GUESS_BYTES, GUESS_BYTES, 0);
 
@@ -70,6 +75,8 @@ final class CommitPace {
         this.timeoutNanos = requestTimeout.toNanos();
         this.saturatedUntil = now;
         this.throttledUntil = now;
+        this.measuredAt = now;
+        this.stallEndedAt = now;
     }
 
     Limits limits() {
@@ -114,7 +121,9 @@ final class CommitPace {
         boolean isSaturated = isSaturated(now);
         baseNanos = sample.isAlone() ? latency : Math.min(baseNanos, latency);
         syncNanos = Math.min(latency, nextSyncNanos(sample.gap(), isRefusing, now));
-        lastingLatency = isSaturated ? Math.min(latency, lastLatency) : 0;
+        if (!repeatsStall(sample, now)) {
+            lastingLatency = isSaturated ? Math.min(latency, lastLatency) : 0;
+        }
         exceedsAllowed = lastingLatency > allowedNanos();
         lastLatency = latency;
 
@@ -128,6 +137,14 @@ final class CommitPace {
                 Math.max(least, (long) (gain * sample.bytes())),
                 Math.max(least, (long) (gain * sample.ownBytes())),
                 gain < 2 ? 0 : 2 * sample.ownBytes());
+    }
+
+    /** Whether the sample only shows a stall again that has ended. Its commands are settled in many steps. */
+    private boolean repeatsStall(Sample sample, long now) {
+        boolean endsStall = Math.min(sample.longestLatency(), now - measuredAt) > 3 * timeoutNanos / 10;
+        measuredAt = now;
+        stallEndedAt = endsStall ? now : stallEndedAt;
+        return !endsStall && sample.latency() > now - stallEndedAt;
     }
 
     /**
