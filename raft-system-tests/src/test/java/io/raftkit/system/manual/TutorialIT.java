@@ -83,7 +83,10 @@ class TutorialIT {
         }
         assertThat(TESTS_RUN.matcher(Files.readString(output(0))).results())
                 .anyMatch(tests -> Integer.parseInt(tests.group(1)) > 5);
-        assertThat(project.resolve("target/simulation.html")).isNotEmptyFile();
+        assertThat(project.resolve("target/simulation.html"))
+                .as("the tutorial's seed must let the bank apply hundreds of commands")
+                .content()
+                .containsPattern("\"entries committed\",\\d{3}");
         assertThat(Files.readAllLines(project.resolve("receipts.txt")))
                 .isEqualTo(IntStream.rangeClosed(1, 500)
                         .mapToObj(sent -> "alice has " + (500 - sent) + ", bob has " + sent)
