@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkit.PreparedCommand;
 import io.raftkit.RaftNode;
 import io.raftkit.Session;
-import io.raftkit.fixtures.Eventually;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;
 import io.raftkit.testkit.cluster.TestCluster;
@@ -66,7 +65,7 @@ class SqliteAccountsIT {
                 assertThat(results.get(i).join().toUtf8()).isEqualTo(String.valueOf(i + 1));
             }
             for (RaftNode node : cluster.nodes()) {
-                Eventually.holds(node.id() + " is ready", () -> node.health().isReady());
+                cluster.await(node.id() + " is ready", () -> node.health().isReady());
                 assertThat(node.query(ADA).join().toUtf8()).isEqualTo("300");
                 assertThat(node.risks()).noneMatch(risk -> risk.kind().isAlarm());
             }
