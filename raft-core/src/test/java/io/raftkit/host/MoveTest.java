@@ -10,6 +10,7 @@ import io.raftkit.consensus.HostMessage.MoveResponse;
 import io.raftkit.deployment.LocalHost;
 import io.raftkit.deployment.Step;
 import io.raftkit.error.InvalidRequestException;
+import io.raftkit.error.OutcomeUnknownException;
 import io.raftkit.error.UnreachableException;
 import io.raftkit.fixtures.ForwardingLoop;
 import io.raftkit.fixtures.Text;
@@ -272,15 +273,57 @@ class MoveTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void moveContinuesOnlyWhileTheLagShrinks(boolean gains) {
-        hosts.result(hosts.awaitLeader("a")
-                .administration()
-                .changeMembers(now -> now.with(now.member(N1).orElseThrow().withPriority(7))));
-        hosts.await("n1 to lead", () -> hosts.node("n1", "a").status().isLeader());
+        letN1Lead();
         NodeId target = NodeId.of("n4");
         CompletableFuture<Void> move = move("n1", "n4");
         while (!configuration().concerns(target)) {
             hosts.runTasks(1);
         }
+
+        catchUpSlowly(target, gains, move);
+
+        if (gains) {
+            move.join();
+        } else {
+            assertThatThrownBy(move::join).hasMessageContaining("n4 may not keep up");
+        }
+        assertThat(configuration().isVoter(target)).isEqualTo(gains);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void repeatedRepairSucceedsOnlyWhenItsLearnerHasTheVote(boolean gains) {
+        letN1Lead();
+        NodeId target = NodeId.of("n3");
+        Step repair = new Step.Move(A, configuration().clusterId(), target, endpoint("n3"));
+        hosts.host("n3").remove(A);
+        var unused = LocalHost.of(hosts.host("n2")).run(repair);
+        while (configuration().isVoter(target)) {
+            hosts.runTasks(1);
+        }
+        CompletableFuture<?> repeated = LocalHost.of(hosts.host("n1")).run(repair);
+
+        catchUpSlowly(target, gains, repeated);
+
+        if (gains) {
+            repeated.join();
+        } else {
+            assertThatThrownBy(repeated::join)
+                    .hasCauseInstanceOf(OutcomeUnknownException.class)
+                    .hasMessageContaining("n3 has applied");
+        }
+        assertThat(configuration().isVoter(target)).isEqualTo(gains);
+    }
+
+    private void letN1Lead() {
+        hosts.result(hosts.awaitLeader("a")
+                .administration()
+                .changeMembers(now -> now.with(now.member(N1).orElseThrow().withPriority(7))));
+        hosts.await("n1 to lead", () -> hosts.node("n1", "a").status().isLeader());
+    }
+
+    /** Lets the target fall behind, and then gain on the leader or keep its distance, until the move ends. */
+    private void catchUpSlowly(NodeId target, boolean gains, CompletableFuture<?> move) {
         long added = hosts.node("n1", "a").status().lastIndex();
         source.limit(target, added);
         for (int i = 0; i < 80; i++) {
@@ -294,12 +337,6 @@ class MoveTest {
         }
 
         assertThat(move).isDone();
-        if (gains) {
-            move.join();
-        } else {
-            assertThatThrownBy(move::join).hasMessageContaining("n4 may not keep up");
-        }
-        assertThat(configuration().isVoter(target)).isEqualTo(gains);
     }
 
     /** While one of its tasks lets time pass, the others wait, as on a thread. */

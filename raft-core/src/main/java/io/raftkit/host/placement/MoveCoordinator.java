@@ -243,8 +243,12 @@ final class MoveCoordinator {
             return members.isVoter(target);
         }
         if (order.isRepair()) {
-            // The repaired replica needs no vote if it had none, or if a spare has become a voter in its place.
-            boolean needsNoVote = !source.isVoter() || freePlaces(members) == 0;
+            // A repaired voter needs no vote if a spare has taken its place, nor a learner that is a spare itself.
+            boolean needsNoVote = switch (source.suffrage()) {
+                case VOTER -> freePlaces(members) == 0;
+                case LEARNER -> freePlaces(members) <= 0;
+                case OBSERVER -> true;
+            };
             // A vote is not enough: the leader promotes a learner that has stored a snapshot, but not yet restored it.
             return isAdded(members) && hasCaughtUp() && (present.isVoter() || needsNoVote);
         }
