@@ -225,6 +225,10 @@ public final class HostRun {
     private void write(SimulatedGroup group, Runnable whenServed) {
         Runnable again = () -> deployment.later(deployment.timeout(), () -> write(group, whenServed));
         List<ReplicaNode> nodes = group.nodes();
+        if (nodes.isEmpty()) {
+            again.run();
+            return;
+        }
         ReplicaNode reader = nodes.get(random.nextInt(nodes.size()));
         clients.write(group.leader().orElse(reader), write -> {
             if (write.outcome() == ClientRequest.Outcome.OK) {
