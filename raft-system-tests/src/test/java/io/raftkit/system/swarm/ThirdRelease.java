@@ -5,7 +5,9 @@ import io.raftkit.model.Risk;
 import io.raftkit.system.swarm.Application.Logic;
 import io.raftkit.testkit.simulation.environment.Draw;
 import io.raftkit.testkit.simulation.environment.Machine;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
@@ -48,7 +50,8 @@ final class ThirdRelease extends Feature {
         swarm.commit(group, 3);
         swarm.operator.makeHealthy();
         boolean wasCorrect = isCorrect(group);
-        long lastOldEntry = group.commitIndex();
+        long committed = group.commitIndex();
+        Map<Replica, Long> formerMembers = lastAppliedOfFormerMembers(group);
         swarm.historyOf(group).withoutGuard.clear();
         application.latest = 3;
         application.logic = logic;
@@ -71,12 +74,28 @@ final class ThirdRelease extends Feature {
         }
         finishRollout(group);
 
+        // A former member that has rejoined applies the entries that it has missed like new ones.
+        long lastOldEntry = swarm.members(group).stream()
+                .mapToLong(member -> formerMembers.getOrDefault(member, committed))
+                .min()
+                .orElseThrow();
         requireHistory(group, lastOldEntry);
         if (logic != Logic.DELETES_OLD_GUARD) {
             swarm.operator.versions.addMissingGuards();
         }
         swarm.operator.makeHealthy();
         Divergence.requireEqualStates(swarm);
+    }
+
+    private Map<Replica, Long> lastAppliedOfFormerMembers(Group group) {
+        Map<Replica, Long> applied = new HashMap<>();
+        for (Replica replica : swarm.replicas(group)) {
+            replica.node()
+                    .map(node -> node.status().lastApplied())
+                    .filter(index -> index > 0 && !replica.isMember())
+                    .ifPresent(index -> applied.put(replica, index));
+        }
+        return applied;
     }
 
     /** The version stays inactive even if the operator ignores the alarm, and upgrades the other members. */
