@@ -24,6 +24,7 @@ import io.raftkit.model.Incarnation;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
+import io.raftkit.model.Suffrage;
 import io.raftkit.spi.EventLoop;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class MoveTest {
@@ -313,6 +315,32 @@ class MoveTest {
                     .hasMessageContaining("n3 has applied");
         }
         assertThat(configuration().isVoter(target)).isEqualTo(gains);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Suffrage.class)
+    void repairDoesNotPromoteAMemberThatWasMadeAnObserverMeanwhile(Suffrage before) {
+        letN1Lead();
+        NodeId target = NodeId.of("n3");
+        hosts.host("n3").remove(A);
+        hosts.loop.pass(Duration.ofSeconds(3));
+        setSuffrage(target, before);
+        source.lose(MoveRequest.class::isInstance);
+        CompletableFuture<?> repair = LocalHost.of(hosts.host("n1"))
+                .run(new Step.Move(A, configuration().clusterId(), target, endpoint("n3")));
+        hosts.loop.pass(Duration.ofMillis(200));
+
+        setSuffrage(target, Suffrage.OBSERVER);
+        source.lose(message -> false);
+        hosts.result(repair);
+
+        assertThat(configuration().member(target).orElseThrow().suffrage()).isEqualTo(Suffrage.OBSERVER);
+    }
+
+    private void setSuffrage(NodeId id, Suffrage suffrage) {
+        hosts.result(hosts.awaitLeader("a")
+                .administration()
+                .changeMembers(now -> now.with(now.member(id).orElseThrow().with(suffrage))));
     }
 
     private void letN1Lead() {

@@ -243,12 +243,9 @@ final class MoveCoordinator {
             return members.isVoter(target);
         }
         if (order.isRepair()) {
-            // A repaired voter needs no vote if a spare has taken its place, nor a learner that is a spare itself.
-            boolean needsNoVote = switch (source.suffrage()) {
-                case VOTER -> freePlaces(members) == 0;
-                case LEARNER -> freePlaces(members) <= 0;
-                case OBSERVER -> true;
-            };
+            // No vote is due to an observer, to a spare, or to a former voter whose place a spare has taken.
+            int free = freePlaces(members);
+            boolean needsNoVote = isObserver(members) || (source.isVoter() ? free == 0 : free <= 0);
             // A vote is not enough: the leader promotes a learner that has stored a snapshot, but not yet restored it.
             return isAdded(members) && hasCaughtUp() && (present.isVoter() || needsNoVote);
         }
