@@ -68,7 +68,7 @@ final class Ledger {
         isLastWrong = replica().failsNextCommand || lacksGuard;
         long error = isLastWrong ? 1 : before.error();
         if (lacksGuard) {
-            swarm.historyOf(replica().group).appliedWithoutGuard(context.index());
+            swarm.historyOf(replica().group).appliedWithoutGuard(replica(), context.index());
         }
         if (!hasApplied) {
             hasApplied = true;

@@ -1,12 +1,11 @@
 package io.raftkit.system.swarm;
 
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /** The hash of a group's state after each command. Each replica must continue from the state that the others had. */
 final class StateHistory {
@@ -15,14 +14,14 @@ final class StateHistory {
     /** For each replica that has had a wrong state, the last snapshot that it had received when that began. */
     private final Map<Replica, Long> wrong = new HashMap<>();
 
-    /** The commands that a replica has applied with the logic of a version that was not active. */
-    final NavigableSet<Long> withoutGuard = new TreeSet<>();
+    /** For each replica, the oldest command that it has applied with the logic of a version that was not active. */
+    final Map<Replica, Long> withoutGuard = new LinkedHashMap<>();
 
     private boolean hasHadBadRelease;
 
-    void appliedWithoutGuard(long index) {
+    void appliedWithoutGuard(Replica replica, long index) {
         hasHadBadRelease = true;
-        withoutGuard.add(index);
+        withoutGuard.merge(replica, index, Math::min);
     }
 
     boolean hasHadBadRelease() {

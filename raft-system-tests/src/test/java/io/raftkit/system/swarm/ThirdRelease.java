@@ -8,8 +8,10 @@ import io.raftkit.testkit.simulation.environment.Machine;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.ToLongFunction;
 
 /**
  * Once version 2 is active, a further release changes the logic, and perhaps the types too. It is rolled out in a healthy
@@ -75,11 +77,7 @@ final class ThirdRelease extends Feature {
         finishRollout(group);
 
         // A former member that has rejoined applies the entries that it has missed like new ones.
-        long lastOldEntry = swarm.members(group).stream()
-                .mapToLong(member -> formerMembers.getOrDefault(member, committed))
-                .min()
-                .orElseThrow();
-        requireHistory(group, lastOldEntry);
+        requireHistory(group, replica -> formerMembers.getOrDefault(replica, committed));
         if (logic != Logic.DELETES_OLD_GUARD) {
             swarm.operator.versions.addMissingGuards();
         }
@@ -168,19 +166,21 @@ final class ThirdRelease extends Feature {
     }
 
     /** No member has replayed a command with the new logic, and neither does one that joins now. */
-    private void requireHistory(Group group, long lastOldEntry) {
+    private void requireHistory(Group group, ToLongFunction<Replica> lastOldEntry) {
         Replica emptied = anyOf(swarm.members(group)).orElseThrow();
         if (group.configuration().orElseThrow().voters().size() >= 3 && group.empty(emptied.id())) {
             swarm.operator.makeHealthy();
         }
-        Long rewritten = swarm.historyOf(group).withoutGuard.floor(lastOldEntry);
-        if (rewritten != null
+        Optional<Map.Entry<Replica, Long>> rewritten = swarm.historyOf(group).withoutGuard.entrySet().stream()
+                .filter(oldest -> oldest.getValue() <= lastOldEntry.applyAsLong(oldest.getKey()))
+                .findFirst();
+        if (rewritten.isPresent()
                 && !swarm.exempts(Exemption.UNNUMBERED_RELEASE, logic == Logic.UNNUMBERED)
                 && !swarm.exempts(Exemption.REPLAY_WITHOUT_CHECKPOINT, !savesState() || hasStoppedWithAlarm)) {
             throw group.failure(
                     KEEPS_HISTORY,
-                    "a member has applied the old entry " + rewritten + " with new logic"
-                            + swarm.operator.describe(group));
+                    rewritten.get().getKey() + " has applied the old entry "
+                            + rewritten.get().getValue() + " with new logic" + swarm.operator.describe(group));
         }
         swarm.coverage.add(FeatureKind.THIRD_RELEASE);
     }
