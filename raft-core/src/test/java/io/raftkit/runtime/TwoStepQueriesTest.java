@@ -138,6 +138,29 @@ class TwoStepQueriesTest {
     }
 
     @Test
+    void aTimeSliceKeepsNoResultOfItsEarlierQueries() {
+        List<WeakReference<Bytes>> results = new ArrayList<>();
+        RaftNode node = busy.startAlone(new Echo() {
+            /** A query is its duration in milliseconds. The answer is the number of results on the heap. */
+            @Override
+            public Bytes query(Bytes millis) {
+                cluster.pass(Duration.ofMillis(Long.parseLong(millis.toUtf8())));
+                System.gc();
+                results.removeIf(result -> result.refersTo(null));
+                Bytes result = Bytes.utf8(Integer.toString(results.size()));
+                results.add(new WeakReference<>(result));
+                return result;
+            }
+        });
+
+        List<CompletableFuture<String>> kept = Stream.of("30", "1", "1", "1")
+                .map(millis -> node.query(Bytes.utf8(millis)).thenApply(Bytes::toUtf8))
+                .toList();
+
+        assertThat(kept).extracting(cluster::get).containsOnly("0");
+    }
+
+    @Test
     void answerAndIndexAreThoseOfTheFirstStepWhileCommandsGoOn() {
         RaftAccess access = start();
         long index = cluster.leader().status().lastApplied();

@@ -61,6 +61,7 @@ public final class PortLoop {
                 answered.add(reply.client());
             }
         }
+        batch.clear(); // it would keep the answers that are sent, and no longer count, on the heap
         for (ServedClient client : answered) {
             shared.log().guard(client::sendReplies);
         }

@@ -373,19 +373,25 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
         List<Reply> batch = unsent;
         unsent = new ArrayList<>();
         isReplyDue &= batch.isEmpty();
-        long bytes = 0;
         try {
             append(batch);
         } catch (RuntimeException | Error e) {
             channel.close(); // otherwise the client would wait for the lost replies
             throw e;
         } finally {
-            for (Reply reply : batch) {
-                bytes += reply.frame().body().length();
-                answers.leftHeap(reply.frame().body().length());
-            }
-            flush(bytes);
+            flush(drop(batch));
         }
+    }
+
+    /** Empties the batch, so that its room on the heap is free for new answers. Returns the bytes of its answers. */
+    private long drop(List<Reply> batch) {
+        long bytes = 0;
+        for (Reply reply : batch) {
+            bytes += reply.frame().body().length();
+            answers.leftHeap(reply.frame().body().length());
+        }
+        batch.clear();
+        return bytes;
     }
 
     private void append(List<Reply> batch) {

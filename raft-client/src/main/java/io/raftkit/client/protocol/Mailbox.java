@@ -22,6 +22,7 @@ public final class Mailbox<T> {
     /** Items that the consumer has not finished. While there are any, a delivery is scheduled. */
     private final AtomicInteger size = new AtomicInteger();
 
+    /** The consumer may change each list that it gets. */
     public Mailbox(EventLoop loop, Consumer<List<T>> consumer) {
         this.loop = loop;
         this.consumer = consumer;

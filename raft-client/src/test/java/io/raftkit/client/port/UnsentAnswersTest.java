@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -94,12 +95,19 @@ class UnsentAnswersTest {
         private int requests;
         private int answers;
         private final List<String> failures = new ArrayList<>();
+        private final PortLoop loop;
+        private Runnable onFlush = () -> {};
 
         Client() {
+            this(null);
+        }
+
+        Client(@Nullable PortLoop shared) {
             clients.add(this);
+            loop = shared != null ? shared : new PortLoop(channel.eventLoop(), port);
             channel.freezeTime();
             channel.config().setAllocator(new LimitedAllocator());
-            new PortLoop(channel.eventLoop(), port).add(channel);
+            loop.add(channel);
             Bytes hello = ClientHandshake.encode(new ClientHandshake.Hello(node.id(), ClusterId.NONE, ""));
             channel.writeInbound(FrameWriter.frame(channel.alloc(), hello));
             isGreeted = true;
@@ -132,6 +140,12 @@ class UnsentAnswersTest {
                 }
             }
             written.release();
+        }
+
+        @Override
+        public void flush(ChannelHandlerContext ctx) {
+            onFlush.run();
+            ctx.flush();
         }
     }
 
@@ -203,6 +217,26 @@ class UnsentAnswersTest {
         System.gc();
 
         assertThat(results).filteredOn(result -> result.refersTo(null)).hasSize(2);
+    }
+
+    @Test
+    void aResultThatNoLongerCountsHasLeftTheHeapWhileItsBatchIsStillBeingSent() {
+        PortLoop loop = new Client().ask(LARGE).loop;
+        new Client(loop).ask(LARGE);
+        new Client(loop).ask(LARGE);
+        List<Long> onHeap = new ArrayList<>();
+        for (Client client : clients) {
+            client.onFlush = () -> {
+                System.gc();
+                onHeap.add(results.stream()
+                        .filter(result -> !result.refersTo(null))
+                        .count());
+            };
+        }
+
+        serve();
+
+        assertThat(onHeap).containsExactly(2L, 1L, 0L);
     }
 
     @Test

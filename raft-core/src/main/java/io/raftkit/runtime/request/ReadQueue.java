@@ -169,8 +169,21 @@ public final class ReadQueue implements RiskSource {
         }
     }
 
-    /** Starts the next time slice for queries, and refuses the queued queries that could not be answered in time. */
+    /** Starts the next time slice for queries. */
     private void beginTurn() {
+        refuseExcess();
+        isYielding = false;
+        isStanding = true;
+        nanosInTurn = 0;
+        readsInTurn = 0;
+        serve();
+    }
+
+    /**
+     * Refuses the queued queries that could not be answered in time. Its list of reads must be out of scope before any
+     * is answered, or it would keep their results on the heap.
+     */
+    private void refuseExcess() {
         List<Read> waiting = new ArrayList<>();
         batches.forEach(batch -> waiting.addAll(batch.unanswered()));
         long now = apply.nanoTime();
@@ -183,11 +196,6 @@ public final class ReadQueue implements RiskSource {
                 .skip(backlog.longestBurst())
                 .filter(read -> read.query != null && !read.isBegun())
                 .forEach(this::refuse);
-        isYielding = false;
-        isStanding = true;
-        nanosInTurn = 0;
-        readsInTurn = 0;
-        serve();
     }
 
     private void refuse(Read read) {
