@@ -388,9 +388,9 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
         long bytes = 0;
         for (Reply reply : batch) {
             bytes += reply.frame().body().length();
-            answers.leftHeap(reply.frame().body().length());
         }
         batch.clear();
+        answers.leftHeap(bytes);
         return bytes;
     }
 

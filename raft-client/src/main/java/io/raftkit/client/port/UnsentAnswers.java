@@ -15,7 +15,7 @@ public final class UnsentAnswers {
 
     private final long heapLimit;
     private final long limit;
-    private final AtomicLong largeOnHeap = new AtomicLong();
+    private final AtomicLong onHeap = new AtomicLong();
     private final AtomicLong unsent = new AtomicLong();
 
     /** Large answers may take half of the heap, and three quarters of the direct memory. */
@@ -37,22 +37,22 @@ public final class UnsentAnswers {
      */
     boolean hasRoom(int bytes, long ofClient) {
         return bytes > SMALL_BYTES
-                ? unsent.get() + bytes <= limit && largeOnHeap.get() + bytes <= heapLimit
-                : ofClient < SMALL_BYTES || unsent.get() + bytes <= limit + limit / 6;
+                ? fits(bytes, heapLimit, limit)
+                : ofClient < SMALL_BYTES || fits(bytes, heapLimit + heapLimit / 6, limit + limit / 6);
+    }
+
+    private boolean fits(int bytes, long maxOnHeap, long maxUnsent) {
+        return onHeap.get() + bytes <= maxOnHeap && unsent.get() + bytes <= maxUnsent;
     }
 
     void add(int bytes) {
         unsent.addAndGet(bytes);
-        if (bytes > SMALL_BYTES) {
-            largeOnHeap.addAndGet(bytes);
-        }
+        onHeap.addAndGet(bytes);
     }
 
-    /** Called when one answer was copied to direct memory, or dropped. */
-    void leftHeap(int bytes) {
-        if (bytes > SMALL_BYTES) {
-            largeOnHeap.addAndGet(-bytes);
-        }
+    /** Called when this many bytes of answers were copied to direct memory, or dropped. */
+    void leftHeap(long bytes) {
+        onHeap.addAndGet(-bytes);
     }
 
     /** Called when this many bytes of answers were written to a socket, or dropped. */

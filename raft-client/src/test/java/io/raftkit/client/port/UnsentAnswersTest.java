@@ -210,6 +210,22 @@ class UnsentAnswersTest {
     }
 
     @Test
+    void smallAnswersAreLimitedOnTheHeapAlthoughDirectMemoryHasRoom() {
+        List<Client> greedy = Stream.generate(Client::new).limit(14).toList();
+        for (Client client : greedy) {
+            for (int i = 0; i < 250; i++) {
+                client.ask(100_000);
+            }
+            cluster.pass(VirtualCluster.HEARTBEAT);
+        }
+        serve();
+
+        assertThat(greedy.get(11).answers).isEqualTo(250);
+        assertThat(greedy.get(13).answers).isEqualTo(2);
+        assertThat(answered(1, LARGE)).isOne();
+    }
+
+    @Test
     void aRefusedResultIsDroppedBeforeTheEventLoopRuns() {
         Stream.generate(Client::new).limit(FIT_ON_HEAP + 2).forEach(client -> client.ask(LARGE));
         cluster.pass(VirtualCluster.HEARTBEAT);
