@@ -141,7 +141,7 @@ class TwoStepQueriesTest {
     void aTimeSliceKeepsNoResultOfItsEarlierQueries() {
         List<WeakReference<Bytes>> results = new ArrayList<>();
         RaftNode node = busy.startAlone(new Echo() {
-            /** A query is its duration in milliseconds. The answer is the number of results on the heap. */
+            // A query is its duration in milliseconds. The answer is the number of results on the heap.
             @Override
             public Bytes query(Bytes millis) {
                 cluster.pass(Duration.ofMillis(Long.parseLong(millis.toUtf8())));
