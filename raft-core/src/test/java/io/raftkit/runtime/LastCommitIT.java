@@ -95,8 +95,9 @@ class LastCommitIT {
                     () -> node.health().isReady()
                             && node.status().configuration().levels().features() >= Levels.SHAPES);
             node.readIndex().join();
-            node.snapshot().join(); // waits for the commits that follow a start
+            node.snapshot().join(); // waits for the commits that follow a start, and begins one more
             node.propose(Bytes.utf8("row")).join();
+            CompletableFuture.runAsync(() -> {}, loop("commit")::execute).join(); // waits for that one to finish
             assertThat(rows.stored).hasValue(0);
         }
 
