@@ -286,6 +286,47 @@ class PlacementTest {
     }
 
     @Test
+    void configurationThatADeposedLeaderNeverCommittedDoesNotKeepItsReplica() {
+        lead("n1");
+        RaftNode deposed = hosts.node("n1", "a");
+        tap("n1").lose(message -> true);
+        for (int i = 0; i < 20; i++) { // its configuration gets a higher index than its removal
+            var unused = deposed.propose(Bytes.EMPTY);
+        }
+        hosts.loop.pass(VirtualCluster.HEARTBEAT);
+        var unused = deposed.administration().changeMembers(now -> now.withLeaseMillis(1));
+        List.of("n2", "n3", "n4").forEach(id -> tap(id).loseTo(N1, Message.AppendEntries.class::isInstance));
+        run("n3", new Step.Move(A, cluster, N1, endpoint("n4")));
+        assertThat(deposed.status().configurationIndex())
+                .isGreaterThan(hosts.node("n3", "a").status().configurationIndex());
+        tap("n1").lose(message -> false);
+
+        run("n1", discard("n1", "n2", "n3"));
+
+        assertThat(hosts.host("n1").stored()).isEmpty();
+    }
+
+    @Test
+    void lateConfirmationOfARemovalDeletesNoReplicaThatIsAMemberAgain() {
+        Member former = configuration().member(N1).orElseThrow();
+        run("n3", new Step.Move(A, cluster, N1, endpoint("n4")));
+        List<Tap> others = List.of(tap("n2"), tap("n3"), tap("n4"));
+        others.forEach(tap -> tap.loseTo(N1, Message.ProposalResponse.class::isInstance)); // reports are in these
+        CompletableFuture<Void> discarded = LocalHost.of(hosts.host("n1")).run(discard("n1", "n2"));
+        hosts.loop.pass(VirtualCluster.ELECTION_TIMEOUT);
+        var administration = hosts.awaitLeader("a").administration();
+        hosts.result(administration.changeMembers(now -> now.with(former.with(Suffrage.OBSERVER))));
+        hosts.await(
+                "n1 to learn that",
+                () -> hosts.node("n1", "a").status().configuration().members().size() == 4);
+
+        tap("n2").repeatKept();
+
+        assertThatThrownBy(() -> hosts.result(discarded)).hasMessageContaining("it is a member again");
+        assertThat(hosts.read("n1", "a")).isEqualTo("x");
+    }
+
+    @Test
     void followerConfirmsARemovalIfTheAskerDoesNotKnowTheLeader() {
         kill("n1");
         run("n3", new Step.Move(A, cluster, N1, endpoint("n4")));
@@ -394,7 +435,7 @@ class PlacementTest {
 
     private void start(String id, UnaryOperator<RaftHostBuilder> settings) {
         RaftHostBuilder builder = hosts.builder(id).groups(group -> group.stateMachine(new Text()));
-        taps.put(id, new Tap(hosts.network.transport(NodeId.of(id)), message -> false));
+        taps.put(id, new Tap(hosts.network.transport(NodeId.of(id)), Message.ProposalResponse.class::isInstance));
         hosts.start(settings.apply(builder.transport(tap(id))));
         hosts.network.connect(NodeId.of(id));
     }

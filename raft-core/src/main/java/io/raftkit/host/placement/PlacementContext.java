@@ -126,7 +126,8 @@ record PlacementContext(
 
     /**
      * Deletes a replica that is absent from the configuration of {@code cluster} at index {@code removedBy}, unless it
-     * has been re-added since, or has joined another cluster.
+     * has been re-added since, or has joined another cluster. A replica that is re-added also learns that its removal
+     * is committed. Otherwise, a configuration at a higher index is the uncommitted one of a deposed leader.
      */
     void delete(Replica replica, ClusterId cluster, long removedBy, CompletableFuture<Void> result) {
         runApart(
@@ -137,7 +138,8 @@ record PlacementContext(
                     if (Peers.areDifferent(own, cluster)) {
                         throw new InvalidRequestException(keeps(replica.group(), "it has joined cluster " + own));
                     }
-                    if (status.configurationIndex() > removedBy
+                    if (status.commitIndex() >= removedBy
+                            && status.configurationIndex() > removedBy
                             && status.configuration().isOf(id(), replica.node().incarnation())) {
                         throw new InvalidRequestException(
                                 keeps(replica.group(), "it is a member again. Start it if it does not run"));
