@@ -18,6 +18,11 @@ public interface HostHeartbeats {
         return 0;
     }
 
+    /** Whether the last heartbeat of the peer's host showed that it receives those of this host; true if unknown. */
+    default boolean isReached(NodeId peer) {
+        return true;
+    }
+
     /** The multiplier for the heartbeat interval; more than 1 while overload delays messages between hosts. */
     default int heartbeatFactor() {
         return 1;

@@ -294,6 +294,12 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
         }
 
         @Override
+        public boolean isReached(NodeId host) {
+            Peer peer = peers.get(host);
+            return peer == null || peer.isReached;
+        }
+
+        @Override
         public int heartbeatFactor() {
             return scaler.heartbeatFactor();
         }

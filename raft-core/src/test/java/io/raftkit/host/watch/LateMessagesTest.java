@@ -12,6 +12,8 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeHealth;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Quiet groups whose messages take time. */
 class LateMessagesTest {
@@ -62,14 +64,15 @@ class LateMessagesTest {
     }
 
     /** The follower goes on hearing heartbeats, so only its probes show that it is cut off. */
-    @Test
-    void aQuietFollowerReportsALostLeaderAsSoonAsOneThatIsAwake() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aQuietFollowerReportsALostLeaderAsSoonAsOneThatIsAwake(boolean getsBeats) {
         WatchedHosts cluster = new WatchedHosts(1);
         String leader = cluster.leaderOf("g0");
         String follower = others(leader).get(0);
         RaftNode node = cluster.hosts.node(follower, "g0");
-        cluster.isLost = sent ->
-                sent.from().equals(follower) || (sent.to().equals(follower) && sent.message() instanceof HostMessage);
+        cluster.isLost = sent -> sent.from().equals(follower)
+                || (!getsBeats && sent.to().equals(follower) && sent.message() instanceof HostMessage);
 
         cluster.millisUntil(() -> !node.gauges().isQuiet());
         for (int i = 0; i < 31; i++) {
