@@ -61,6 +61,9 @@ final class Operator {
     /** The replicas that are to be removed and created again. */
     private final List<SimulatedReplica> replaced = new ArrayList<>();
 
+    /** The targets of failed moves that know none of the members, and so cannot delete themselves (ADR 0060). */
+    private final List<SimulatedReplica> stranded = new ArrayList<>();
+
     /** Runs a call that changes the disk of a host, and may cut its power meanwhile. */
     private BiConsumer<SimulatedHost, Runnable> calls = (host, call) -> call.run();
 
@@ -210,10 +213,18 @@ final class Operator {
 
     private void removeUnwanted(SimulatedHost host) {
         for (SimulatedReplica replica : host.replicas().all()) {
-            if (host.isActive() && (replica.group().isDeleted() || replaced.contains(replica))) {
+            if (host.isActive()
+                    && (replica.group().isDeleted() || replaced.contains(replica) || advisesCleaning(replica))) {
                 calls.accept(host, () -> host.remove(replica.group().id()));
             }
         }
+    }
+
+    private boolean advisesCleaning(SimulatedReplica replica) {
+        return stranded.contains(replica)
+                && replica.node()
+                        .filter(node -> node.raft().health().reason().contains("raftkit host clean"))
+                        .isPresent();
     }
 
     private void startWanted(SimulatedHost host) {
@@ -254,7 +265,7 @@ final class Operator {
                 .flatMap(group -> source.replicas().of(group.id()).stream())
                 .toList();
         if (left.isEmpty()) {
-            transfers.remove(transfer); // the replicas have moved, but a crash has lost the answer
+            finish(transfer); // the replicas have moved, but a crash has lost the answer
             return;
         }
         if (removeAsAdvised(transfer, left)) {
@@ -300,7 +311,7 @@ final class Operator {
         if (failure != null) {
             return;
         }
-        transfers.remove(transfer);
+        finish(transfer);
         deployment.hostCounters().moves += transfer.groups.size();
         deployment.hostCounters().drains += transfer.isDrain ? 1 : 0;
         for (SimulatedGroup group : transfer.groups) {
@@ -314,6 +325,19 @@ final class Operator {
                                 transfer + " has succeeded, but the replicas are on "
                                         + group.replicas().keySet() + ", and the members are " + committed));
             }
+        }
+    }
+
+    /** Once the only member of a group has moved, the targets of earlier attempts have no member left to ask. */
+    private void finish(Transfer transfer) {
+        transfers.remove(transfer);
+        for (SimulatedGroup group : transfer.groups) {
+            group.configuration()
+                    .filter(committed -> committed.members().size() == 1)
+                    .ifPresent(committed -> group.replicas().values().stream()
+                            .filter(replica -> replica.host() != transfer.source
+                                    && !committed.concerns(replica.host().id()))
+                            .forEach(stranded::add));
         }
     }
 
