@@ -28,6 +28,11 @@ final class HungDisks extends Feature {
         }
         Replica voter =
                 swarm.replica(group, anyOf(voters.stream().sorted().toList()).orElseThrow());
+        swarm.operator.whileAway(() -> requireReport(group, voter));
+        swarm.coverage.add(FeatureKind.HUNG_DISKS);
+    }
+
+    private void requireReport(Group group, Replica voter) {
         swarm.world().note("the disk of " + voter + " hangs for good");
         voter.machine.faults().hangForGood(true);
         swarm.commit(group, 1);
@@ -38,6 +43,5 @@ final class HungDisks extends Feature {
                 () -> group.leader().stream()
                         .flatMap(leader -> leader.risks().stream())
                         .anyMatch(risk -> risk.kind() == Risk.Kind.VOTER_GONE));
-        swarm.coverage.add(FeatureKind.HUNG_DISKS);
     }
 }
