@@ -13,6 +13,12 @@ public final class UnsentAnswers {
     /** A longer answer is <i>large</i>. It has a buffer of its own, and is refused first. */
     static final int SMALL_BYTES = 128 << 10;
 
+    /** Refusing an answer of this length saves no memory. */
+    private static final int REFUSAL_BYTES = 256;
+
+    /** The unsent answers of a client that waits for a few batches of events, each of which is large. */
+    private static final int SHORT_BACKLOG_BYTES = 4 << 20;
+
     private final long heapLimit;
     private final long limit;
     private final AtomicLong onHeap = new AtomicLong();
@@ -31,14 +37,18 @@ public final class UnsentAnswers {
     }
 
     /**
-     * Whether an answer fits. Small answers have some more room, and always fit if their client reads.
+     * Whether an answer fits. Small answers have some more room, and always fit if their client reads. The last
+     * direct memory is for large answers in a short backlog, which the small answers of others would starve.
      *
      * @param ofClient the bytes of the client's earlier unsent answers
      */
     boolean hasRoom(int bytes, long ofClient) {
-        return bytes > SMALL_BYTES
-                ? fits(bytes, heapLimit, limit)
-                : ofClient < SMALL_BYTES || fits(bytes, heapLimit + heapLimit / 6, limit + limit / 6);
+        if (bytes > SMALL_BYTES) {
+            return fits(bytes, heapLimit, ofClient + bytes <= SHORT_BACKLOG_BYTES ? limit + limit / 4 : limit);
+        }
+        return bytes <= REFUSAL_BYTES
+                || ofClient < SMALL_BYTES
+                || fits(bytes, heapLimit + heapLimit / 6, limit + limit / 6);
     }
 
     private boolean fits(int bytes, long maxOnHeap, long maxUnsent) {

@@ -210,6 +210,28 @@ class UnsentAnswersTest {
     }
 
     @Test
+    void clientsThatFillThePortWithSmallAnswersLeaveRoomForABatchOfEvents() {
+        List<Client> greedy = Stream.generate(Client::new).limit(20).toList();
+        for (Client client : greedy) {
+            for (int i = 0; i < 250; i++) {
+                client.ask(100_000);
+            }
+            serve();
+        }
+        Client last = greedy.get(19);
+        assertThat(last.answers).isEqualTo(2);
+
+        last.ask(1).ask(1 << 20);
+        greedy.get(0).ask(1 << 20);
+        serve();
+
+        assertThat(last.answers).isEqualTo(4);
+        assertThat(greedy.get(0).answers).isEqualTo(250);
+        assertThat(answered(1, LARGE)).isZero();
+        assertThat(answered(100, 1 << 20)).isBetween(29, 31); // a sixteenth of the memory
+    }
+
+    @Test
     void smallAnswersAreLimitedOnTheHeapAlthoughDirectMemoryHasRoom() {
         List<Client> greedy = Stream.generate(Client::new).limit(14).toList();
         for (Client client : greedy) {
