@@ -164,6 +164,18 @@ class UnsentAnswersTest {
         return asking.stream().mapToInt(client -> client.answers).sum();
     }
 
+    /** New clients that ask for 250 small answers each, one client after the other. */
+    private List<Client> greedyClients(int count, Runnable afterEach) {
+        List<Client> greedy = Stream.generate(Client::new).limit(count).toList();
+        for (Client client : greedy) {
+            for (int i = 0; i < 250; i++) {
+                client.ask(100_000);
+            }
+            afterEach.run();
+        }
+        return greedy;
+    }
+
     @AfterEach
     void close() {
         clients.forEach(client -> client.channel.finishAndReleaseAll());
@@ -196,13 +208,7 @@ class UnsentAnswersTest {
     void smallAnswersPassSlowReadersButAreLimitedToo() {
         answered(25, LARGE);
         answered(25, LARGE);
-        List<Client> greedy = Stream.generate(Client::new).limit(4).toList();
-        for (Client client : greedy) {
-            for (int i = 0; i < 250; i++) {
-                client.ask(100_000);
-            }
-            serve();
-        }
+        List<Client> greedy = greedyClients(4, this::serve);
 
         assertThat(greedy.get(0).answers).isEqualTo(250);
         assertThat(greedy.get(3).answers).isEqualTo(2);
@@ -211,13 +217,7 @@ class UnsentAnswersTest {
 
     @Test
     void clientsThatFillThePortWithSmallAnswersLeaveRoomForABatchOfEvents() {
-        List<Client> greedy = Stream.generate(Client::new).limit(20).toList();
-        for (Client client : greedy) {
-            for (int i = 0; i < 250; i++) {
-                client.ask(100_000);
-            }
-            serve();
-        }
+        List<Client> greedy = greedyClients(20, this::serve);
         Client last = greedy.get(19);
         assertThat(last.answers).isEqualTo(2);
 
@@ -233,13 +233,7 @@ class UnsentAnswersTest {
 
     @Test
     void smallAnswersAreLimitedOnTheHeapAlthoughDirectMemoryHasRoom() {
-        List<Client> greedy = Stream.generate(Client::new).limit(14).toList();
-        for (Client client : greedy) {
-            for (int i = 0; i < 250; i++) {
-                client.ask(100_000);
-            }
-            cluster.pass(VirtualCluster.HEARTBEAT);
-        }
+        List<Client> greedy = greedyClients(14, () -> cluster.pass(VirtualCluster.HEARTBEAT));
         serve();
 
         assertThat(greedy.get(11).answers).isEqualTo(250);
