@@ -126,8 +126,8 @@ record PlacementContext(
 
     /**
      * Deletes a replica that is absent from the configuration of {@code cluster} at index {@code removedBy}, unless it
-     * has been re-added since, or has joined another cluster. A re-added replica has committed its removal. A higher
-     * configuration index alone proves nothing, because it may be in the divergent log of a deposed leader.
+     * has been re-added since, or has joined another cluster. A higher configuration index counts only if the replica
+     * has committed its removal, because that index may be in the divergent log of a deposed leader.
      */
     void delete(Replica replica, ClusterId cluster, long removedBy, CompletableFuture<Void> result) {
         runApart(
