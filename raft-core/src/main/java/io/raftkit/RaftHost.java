@@ -328,7 +328,8 @@ public final class RaftHost implements AutoCloseable {
      * <p>The future fails with {@code InvalidRequestException} if the group does not run here, or the target refuses or
      * is a member already; {@code UnreachableException} if the target does not respond for ten election timeouts;
      * {@code OutcomeUnknownException} if the group makes no progress; and {@code NodeStoppedException}. The leader then
-     * completes the move or undoes it. Call this again to continue, also after a restart.
+     * completes the move or undoes it. Call this again to continue, also after a restart. This host keeps its replica
+     * until a member confirms the removal, and fails with {@code OutcomeUnknownException} if none does.
      *
      * <p>The move also succeeds if this host dies, provided that the other members form a majority. A target refuses a
      * group that uses a later version than the target runs. After a failed move, the target deletes its replica. If all

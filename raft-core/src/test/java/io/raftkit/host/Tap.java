@@ -14,15 +14,17 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
-/** A transport that loses the messages which the test chooses, and can send messages again. */
+/** A transport that loses or delays the messages which the test chooses, and can send messages again. */
 final class Tap implements Transport {
-    private record Sent(NodeId to, Envelope envelope) {}
+    record Sent(NodeId to, Envelope envelope) {}
 
     private final Transport transport;
     private final Predicate<Message> isKept;
     private final List<Sent> kept = new ArrayList<>();
+    private final List<Sent> held = new ArrayList<>();
     private final Map<NodeId, Long> limits = new HashMap<>();
     private BiPredicate<NodeId, Message> isLost = (to, message) -> false;
+    private BiPredicate<NodeId, Message> isHeld = (to, message) -> false;
 
     Tap(Transport transport, Predicate<Message> isKept) {
         this.transport = transport;
@@ -35,6 +37,20 @@ final class Tap implements Transport {
 
     void loseTo(NodeId receiver, Predicate<Message> messages) {
         isLost = (to, message) -> to.equals(receiver) && messages.test(message);
+    }
+
+    /** Holds back these messages. They arrive only if the test {@linkplain #deliver delivers} them. */
+    void hold(BiPredicate<NodeId, Message> messages) {
+        isHeld = messages;
+    }
+
+    List<Sent> held() {
+        return List.copyOf(held);
+    }
+
+    /** Sends a message that is neither lost nor held. */
+    void deliver(Sent sent) {
+        transport.send(sent.to(), sent.envelope());
     }
 
     /** A slow link: the receiver gets the log only up to this index. */
@@ -61,7 +77,7 @@ final class Tap implements Transport {
     }
 
     void repeatKept() {
-        kept.forEach(sent -> transport.send(sent.to(), sent.envelope()));
+        kept.forEach(this::deliver);
     }
 
     @Override
@@ -74,7 +90,9 @@ final class Tap implements Transport {
         if (isKept.test(envelope.message())) {
             kept.add(new Sent(to, envelope));
         }
-        if (!isLost.test(to, envelope.message())) {
+        if (isHeld.test(to, envelope.message())) {
+            held.add(new Sent(to, envelope));
+        } else if (!isLost.test(to, envelope.message())) {
             transport.send(to, limited(to, envelope));
         }
     }

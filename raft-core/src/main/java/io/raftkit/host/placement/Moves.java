@@ -30,13 +30,15 @@ final class Moves {
     private static final int MAX_COORDINATORS = 100_000;
 
     private final PlacementContext context;
+    private final OrphanReplicaCleaner orphanCleaner;
     private final Map<GroupId, Move> byGroup = new ConcurrentHashMap<>();
     private final Map<Long, Move> byNumber = new HashMap<>();
     private final Map<Long, MoveCoordinator> coordinators = new HashMap<>();
     private final Set<NodeId> silent = new HashSet<>();
 
-    Moves(PlacementContext context) {
+    Moves(PlacementContext context, OrphanReplicaCleaner orphanCleaner) {
         this.context = context;
+        this.orphanCleaner = orphanCleaner;
     }
 
     /** Begins to move this host's replica to {@code target}. The local replica is deleted if the move succeeds. */
@@ -76,7 +78,7 @@ final class Moves {
             return present;
         }
         refuseStagedSource(order);
-        Move move = new Move(context, replica, coordinator(order));
+        Move move = new Move(context, replica, coordinator(order), orphanCleaner);
         byGroup.put(group, move);
         byNumber.put(number, move);
         var unused = move.result().whenComplete((nothing, failure) -> {
@@ -156,7 +158,8 @@ final class Moves {
 
     void received(NodeId from, Report report) {
         MoveCoordinator coordinator = coordinators.get(report.number());
-        if (coordinator != null && report.state().isFinal()) {
+        // An inferred success may be wrong, and the coordinator would repeat it to the target instead of continuing.
+        if (coordinator != null && report.state().isFinal() && !report.isInferredSuccess()) {
             coordinator.ended(report);
         }
         Optional.ofNullable(byNumber.get(report.number())).ifPresent(move -> move.received(from, report));

@@ -73,8 +73,8 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
         this.context = new PlacementContext(settings, replicas, loop, settings.newRandom(), this);
         this.isDiskFull = isDiskFull;
         this.placementFiles = new PlacementFiles(context, directory == null ? null : directory.root());
-        this.moves = new Moves(context);
-        this.orphanCleaner = new OrphanReplicaCleaner(context, moves);
+        this.orphanCleaner = new OrphanReplicaCleaner(context);
+        this.moves = new Moves(context, orphanCleaner);
         this.provisional = new ProvisionalReplicas(context, placementFiles, moves, orphanCleaner);
         this.incomingMoves = new IncomingMoves(context, setup, this::objection, provisional);
         this.balance = new LeaderBalance(
@@ -120,7 +120,7 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
         if (note instanceof PlacementMessage.Order order) {
             moves.received(from, order);
         } else if (note instanceof PlacementMessage.Question question) {
-            orphanCleaner.received(from, question);
+            orphanCleaner.received(from, question, moves::adds);
         } else if (note instanceof PlacementMessage.Report report) {
             moves.received(from, report);
             orphanCleaner.received(report);
