@@ -24,32 +24,41 @@ final class ConfigurationInvariants {
             configurations.add(snapshot.metadata().configuration());
             replaced = snapshot.metadata().configurationIndex();
         }
-        int undecided = 0;
+        List<LogEntry> undecided = new ArrayList<>();
         for (LogEntry entry : disk.log()) {
             if (entry.type() == EntryType.CONFIGURATION && entry.index() > replaced) {
-                configurations.add(Configuration.decode(entry.payload()));
-                undecided += isCommitted.test(entry) ? 0 : 1;
+                Configuration next = disk.decode(entry);
+                if (!isCommitted.test(entry) && !onlyRaisesLevels(configurations, next)) {
+                    undecided.add(entry);
+                }
+                configurations.add(next);
             }
         }
         SafetyInvariants.require(
-                undecided <= 1,
-                status.id() + " has " + undecided + " uncommitted configurations, at most one is allowed");
+                undecided.size() <= 1,
+                () -> status.id() + " has " + undecided.size() + " uncommitted configurations, at most one is allowed");
         for (int i = 1; i < configurations.size(); i++) {
             Configuration before = configurations.get(i - 1);
             Configuration after = configurations.get(i);
             SafetyInvariants.require(
                     overlap(before, after),
-                    ConfigurationSyntax.of(after) + " has a majority that does not overlap with "
+                    () -> ConfigurationSyntax.of(after) + " has a majority that does not overlap with "
                             + ConfigurationSyntax.of(before));
         }
         if (!configurations.isEmpty()) {
             Configuration latest = configurations.get(configurations.size() - 1);
             SafetyInvariants.require(
                     latest.equals(status.configuration()),
-                    status.id() + " uses " + ConfigurationSyntax.of(status.configuration()) + ", but the last "
+                    () -> status.id() + " uses " + ConfigurationSyntax.of(status.configuration()) + ", but the last "
                             + "configuration in its log is "
                             + ConfigurationSyntax.of(latest));
         }
+    }
+
+    /** A new leader raises the levels without waiting for a commit, because that changes no majority. */
+    private static boolean onlyRaisesLevels(List<Configuration> before, Configuration next) {
+        Configuration last = before.isEmpty() ? next : before.get(before.size() - 1);
+        return !last.equals(next) && last.with(next.levels()).equals(next);
     }
 
     private static boolean overlap(Configuration before, Configuration after) {

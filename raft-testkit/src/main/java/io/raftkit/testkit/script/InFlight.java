@@ -3,6 +3,7 @@ package io.raftkit.testkit.script;
 import io.raftkit.consensus.Message;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.NodeId;
+import java.util.Collection;
 
 /**
  * A message that was sent and is not delivered yet.
@@ -17,6 +18,10 @@ record InFlight(NodeId from, NodeId to, ClusterId cluster, Message message) {
     boolean isOf(ClusterId other) {
         boolean eitherIsNew = cluster.equals(ClusterId.NONE) || other.equals(ClusterId.NONE);
         return eitherIsNew || cluster.equals(other);
+    }
+
+    boolean isAmong(Collection<NodeId> servers) {
+        return servers.contains(from) && servers.contains(to);
     }
 
     /** The message type, for example {@code AppendEntries}. */

@@ -51,11 +51,6 @@ record MessageSelection(Set<NodeId> to, Set<NodeId> from, Set<String> kinds, int
         return new MessageSelection(to, from, kinds, most);
     }
 
-    /** Selects all messages between these servers. */
-    static MessageSelection among(Collection<NodeId> servers) {
-        return new MessageSelection(Set.copyOf(servers), Set.copyOf(servers), Set.of(), Integer.MAX_VALUE);
-    }
-
     /** Returns the selected messages. */
     List<InFlight> of(List<InFlight> messages) {
         return messages.stream().filter(this::means).limit(most).toList();

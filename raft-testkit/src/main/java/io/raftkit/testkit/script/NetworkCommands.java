@@ -5,17 +5,15 @@ import io.raftkit.model.ClusterId;
 import io.raftkit.model.EntryType;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
-import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /** The script commands that deliver, delay, drop, duplicate and forge messages. */
 final class NetworkCommands {
@@ -43,6 +41,7 @@ final class NetworkCommands {
         verbs.put("duplicate", words -> some(words, network::duplicate));
         verbs.put("reverse", words -> some(words, network::reverse));
         verbs.put("stabilize", words -> stabilize(servers.named(words)));
+        verbs.put("exchange", this::exchangeRounds);
         verbs.put("cut", words -> ScriptedNetwork.Link.parse(words, servers::id).forEach(network::cut));
         verbs.put("heal", this::heal);
         verbs.put("forge", this::forge);
@@ -51,8 +50,7 @@ final class NetworkCommands {
 
     /** Applies {@code action} to the messages that {@code words} select. Throws if there are none: a script error. */
     private List<InFlight> some(List<String> words, Function<MessageSelection, List<InFlight>> action) {
-        Set<NodeId> ids = servers.all().stream().map(ScriptedServer::id).collect(Collectors.toSet());
-        List<InFlight> messages = action.apply(MessageSelection.parse(words, ids));
+        List<InFlight> messages = action.apply(MessageSelection.parse(words, Servers.ids(servers.all())));
         if (messages.isEmpty()) {
             throw new IllegalStateException("no message in flight matches");
         }
@@ -62,7 +60,7 @@ final class NetworkCommands {
     /** Messages that a delivery triggers stay in flight. Messages to a crashed server are lost. */
     private void deliver(List<InFlight> messages) {
         for (InFlight next : messages) {
-            ScriptedServer target = servers.named(next.to().value());
+            ScriptedServer target = servers.named(next.to());
             if (target.isUp()) {
                 target.receive(next);
             }
@@ -71,7 +69,12 @@ final class NetworkCommands {
 
     /** Syncs disks and delivers messages among these servers until there is nothing left to do. */
     void stabilize(Collection<ScriptedServer> among) {
-        for (int round = 0; exchange(among); round++) {
+        stabilize(among, () -> false);
+    }
+
+    /** The same, but stops after the first round after which {@code isDone} holds. */
+    void stabilize(Collection<ScriptedServer> among, BooleanSupplier isDone) {
+        for (int round = 0; !isDone.getAsBoolean() && exchange(among); round++) {
             if (round == MOST_ROUNDS) {
                 throw new IllegalStateException(
                         "not stable after " + MOST_ROUNDS + " rounds: the servers keep sending messages or writing");
@@ -79,14 +82,25 @@ final class NetworkCommands {
         }
     }
 
+    private void exchangeRounds(List<String> words) {
+        Collection<ScriptedServer> among = servers.named(words.subList(1, words.size()));
+        for (int left = Integer.parseInt(words.get(0)); left > 0 && exchange(among); left--) {
+            // Messages and writes of the last round stay pending.
+        }
+    }
+
+    /** Loses the messages in flight from and to all other servers. */
+    void isolate(Collection<ScriptedServer> among) {
+        network.isolate(Servers.ids(among));
+    }
+
     /** Syncs these servers' disks and delivers the messages among them once; false if there was nothing to do. */
     boolean exchange(Collection<ScriptedServer> among) {
         boolean hasWritten = false;
         for (ScriptedServer server : among) {
-            hasWritten |= server.isUp() && server.sync(ScriptedServer.ALL);
+            hasWritten |= server.isWorking() && server.sync(ScriptedServer.ALL);
         }
-        Set<NodeId> ids = among.stream().map(ScriptedServer::id).collect(Collectors.toSet());
-        List<InFlight> messages = network.take(MessageSelection.among(ids));
+        List<InFlight> messages = network.takeAmong(Servers.ids(among));
         deliver(messages);
         return hasWritten || !messages.isEmpty();
     }

@@ -56,7 +56,7 @@ final class QuorumInvariants {
             isElected(before.configuration(), status, disk);
         }
         if (status.commitIndex() > before.commitIndex()) {
-            isCommitted(before.configuration(), status, disk);
+            isCommitted(before, status, disk);
         }
     }
 
@@ -67,24 +67,36 @@ final class QuorumInvariants {
                 : votes.stream().anyMatch(vote -> isOf(voter, vote, status));
         SafetyInvariants.require(
                 holds(configuration, hasVoted),
-                status.id() + " leads term " + status.term() + " without a majority of "
+                () -> status.id() + " leads term " + status.term() + " without a majority of "
                         + ConfigurationSyntax.of(configuration));
     }
 
-    private void isCommitted(Configuration configuration, NodeStatus status, ScriptedDisk disk) {
+    private void isCommitted(NodeStatus before, NodeStatus status, ScriptedDisk disk) {
+        Configuration configuration = before.configuration();
         long index = status.commitIndex();
         boolean isOfItsTerm = disk.log().stream()
                 .filter(entry -> entry.index() == index)
                 .map(LogEntry::term)
                 .allMatch(term -> term == status.term());
-        SafetyInvariants.require(isOfItsTerm, status.id() + " commits " + index + " of an earlier term by counting");
-        Predicate<Member> hasIt = voter -> voter.id().equals(status.id())
+        SafetyInvariants.require(
+                isOfItsTerm, () -> status.id() + " commits " + index + " of an earlier term by counting");
+        // One sync can commit a configuration, and then further entries by the majority of the next one.
+        boolean isByNext = before.configurationIndex() < status.configurationIndex()
+                && holds(configuration, has(Math.min(index, before.configurationIndex()), status, disk))
+                && before.commitIndex() < before.configurationIndex()
+                && holds(status.configuration(), has(index, status, disk));
+        SafetyInvariants.require(
+                isByNext || holds(configuration, has(index, status, disk)),
+                () -> status.id() + " commits " + index + " without a majority of "
+                        + ConfigurationSyntax.of(configuration));
+    }
+
+    /** Whether a voter is known to the leader to have this entry. */
+    private Predicate<Member> has(long index, NodeStatus leader, ScriptedDisk disk) {
+        return voter -> voter.id().equals(leader.id())
                 ? disk.keepsUpTo(index)
                 : acknowledged.entrySet().stream()
-                        .anyMatch(one -> one.getValue() >= index && isOf(voter, one.getKey(), status));
-        SafetyInvariants.require(
-                holds(configuration, hasIt),
-                status.id() + " commits " + index + " without a majority of " + ConfigurationSyntax.of(configuration));
+                        .anyMatch(one -> one.getValue() >= index && isOf(voter, one.getKey(), leader));
     }
 
     private static boolean isOf(Member voter, Supporter supporter, NodeStatus leader) {

@@ -8,10 +8,12 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster of consensus cores without threads, disks or a network, driven by the commands of a script.
@@ -32,6 +34,15 @@ import java.util.function.Consumer;
  *   term n1 7              the current term of n1, if it is not that of its last entry
  *   vote n1 n3             n1 has voted for n3 in its current term
  *   empty n1 n2            these disks are empty: the servers start a new cluster
+ *   timeout 10000          the election timeout in milliseconds; the heartbeat interval is a quarter of it
+ *   seed 7                 election timeouts are random; otherwise each is 1.5 s
+ *   clocks n1 0.96 n2 1    all clocks advance together, those of the named servers at these rates
+ *   spares 3               the leader keeps 3 voters, and replaces one after two election timeouts of silence
+ *   rejoin                 removed servers ask to join again
+ *   levels                 all servers support the newest feature level
+ *   hosts                  the servers run on hosts, whose heartbeats reach the other servers of the latest "run"
+ *   split                  each entry is sent in an AppendEntries of its own
+ *   strict                 also checks {@link HistoryInvariants}, which forged messages or logs would violate
  * </pre>
  *
  * <p>Servers. Where a command takes several, it applies to all if none is named:
@@ -42,6 +53,7 @@ import java.util.function.Consumer;
  *   pass n1 1000           n1's clock advances by 1000 ms, but n1 does not read it yet
  *   tick n1                n1 reads its clock
  *   back n1 200            n1's clock jumps back by 200 ms
+ *   forget n2 n3           their clocks advance until they hear no leader, but not to their deadlines
  *   elect n1 n2 n3         n1 campaigns until n2 and n3, which hear no leader, elect it; at most three times
  *   leader n1              elects n1, and delivers messages until all servers know its commit index; prints nothing
  *   propose n1 x y         a client proposes the commands x and y at n1
@@ -49,13 +61,22 @@ import java.util.function.Consumer;
  *   read n1 lease r        the same, but the leader may answer by its lease, if it has one
  *   persist n1 n2          all writes of n1 and n2 become durable
  *   persist n1 1           only the oldest write of n1 becomes durable
+ *   hang n1                until "resume", only "persist" makes n1's writes durable
+ *   resume n1              n1's disk works again
+ *   unfit n1               n1 should not lead, as when its state machine lags
+ *   fit n1                 n1 may lead again
+ *   congest n1 n2          n1 is notified that its send queue for n2 is full
  *   snapshot n1            n1 takes a snapshot of its committed entries
  *   fail n1                a write fails: n1 sends its last messages and stops
  *   disconnect n2 n3 n1    n2 and n3 are notified that their connection to n1 was closed
  *   crash n1               n1 stops and loses all writes that are not durable
+ *   crash n1 keeping 2     the same, but a received snapshot, two writes and a part of the third survive
  *   restart n1             n1 starts again with its durable state
  *   restart n1 of n1 n9    the same, but n1 is configured with these members
+ *   restart n1 joining n1 n9
+ *                          the same, but n1 asks them to add it, if its disk is empty
  *   wipe n1                replaces the disk of a crashed server with an empty one
+ *   wipe n1 log            the same, but its snapshot stays
  *   fails n1 deliver n1    runs the command after n1, which must stop n1 because it violates an invariant
  *   status n1              prints the state of n1
  * </pre>
@@ -67,6 +88,7 @@ import java.util.function.Consumer;
  *   new n4 n5 of n4 n5     the same, but configured with the servers after "of"
  *   join n4 n1             starts n4 with an empty disk; it asks n1 to add it to the cluster
  *   join n4 n1 observer    the same, but as an observer
+ *   join n4                the same, but it asks no server, and waits to be added
  *   change n1 +n4 -n2      changes members in one step
  *   change n1 n3=observer n2:there n1^5 lease 500
  *                          other changes, see {@link ConfigurationSyntax}
@@ -86,11 +108,22 @@ import java.util.function.Consumer;
  *   duplicate n1           delivers messages twice, the second time after all others
  *   reverse n1             reverses the order of messages
  *   stabilize n1 n2        syncs disks and delivers messages among these servers until there is nothing left to do
+ *   exchange 3 n1 n2       the same, for at most 3 rounds; each syncs the disks, and then delivers messages
  *   cut n1 &gt; n2 n3         loses all messages that n1 sends to n2 and n3 from now on
  *   cut n1 n2 | n3         the same in both directions
  *   heal n1 | n3           restores a link; without arguments, all links
  *   forge n2 &gt; n1 RequestVote term 9, last 3@8
  *                          sends a message, written as in a transcript, in the name of n2
+ * </pre>
+ *
+ * <p>Time. The named servers run by their own timers, cut off from the others, and their messages are not printed:
+ *
+ * <pre>
+ *   run 5000 n1 n2         for 5000 ms
+ *   run 5000 n1 n2 until change
+ *                          the same, but stops when a leader has appended a configuration
+ *   serve n1 n2            until they have committed and answered all changes; see {@link LivenessCommands}
+ *   converge               until all servers have caught up, or know of their removal
  * </pre>
  *
  * <p>Output:
@@ -120,10 +153,24 @@ final class ScriptedCluster {
     /** The setup commands by name. {@link #verbs} has all other commands. */
     private final Map<String, Consumer<List<String>>> settings = setup.verbs();
 
-    private final Map<String, Consumer<List<String>>> verbs = new TreeMap<>();
+    private final Map<String, Consumer<List<String>>> verbs = new HashMap<>();
+    private final LivenessCommands liveness = new LivenessCommands(this, servers, networkCommands, transcript);
+    private final HistoryInvariants history = new HistoryInvariants(servers);
+    private final Consumer<Step> observer;
+    private @Nullable ScriptSettings started;
+
+    /** The checker of the first cluster that has committed an entry, or else an empty one. */
+    private SafetyInvariants committed = new SafetyInvariants();
 
     ScriptedCluster() {
+        this(step -> {});
+    }
+
+    /** Creates a cluster that shows each step to {@code observer}, after it has passed all checks. */
+    ScriptedCluster(Consumer<Step> observer) {
+        this.observer = observer;
         verbs.putAll(serverCommands.verbs());
+        verbs.putAll(liveness.verbs());
         verbs.putAll(networkCommands.verbs());
         verbs.put("hide", transcript::hide);
         verbs.put("show", transcript::show);
@@ -139,6 +186,28 @@ final class ScriptedCluster {
         return all;
     }
 
+    Servers servers() {
+        return servers;
+    }
+
+    ScriptedNetwork network() {
+        return network;
+    }
+
+    /** The real history: the entries and configurations that any server has committed. */
+    SafetyInvariants committed() {
+        return committed;
+    }
+
+    ScriptSettings settings() {
+        return Objects.requireNonNull(started, "the servers have not started");
+    }
+
+    /** Ends all output, which takes most of the time of a script. */
+    void mute() {
+        transcript.mute();
+    }
+
     /** The output since the last call. */
     List<String> printed() {
         return transcript.take();
@@ -148,8 +217,21 @@ final class ScriptedCluster {
     void run(String line) {
         String command = line.trim();
         if (!command.isEmpty() && !command.startsWith("#")) {
-            perform(Arrays.asList(command.split("\\s+")));
+            run(Arrays.asList(command.split("\\s+")));
         }
+    }
+
+    /** Runs a command, given by its words. */
+    void run(List<String> words) {
+        perform(words);
+        if (started != null && started.isStrict()) {
+            history.commandEnded(committed, started);
+        }
+    }
+
+    /** Advances a server's clock by this much real time, and with it all other clocks if they advance together. */
+    void advance(ScriptedServer server, long nanos) {
+        (settings().hasOneTime() ? servers.all() : List.of(server)).forEach(each -> each.advance(nanos));
     }
 
     private void repeat(List<String> words) {
@@ -179,29 +261,40 @@ final class ScriptedCluster {
     /** All servers start with the first command that is not a setup command. */
     private void start() {
         if (!servers.haveStarted()) {
+            started = setup.settings();
             servers.start(setup.found(this));
         }
     }
 
     public void send(InFlight message, ScriptedDisk disk) {
         safety(message.cluster()).said(message.from(), message.to(), message.message(), disk);
-        print(message + (network.send(message) ? "" : " (lost)"));
+        transcript.printMessage(message, !network.send(message));
     }
 
     public void forged(InFlight message) {
         safety.values().forEach(each -> each.forged(message.from(), message.to(), message.message()));
     }
 
+    /** Whether to omit a repeated offer, which keeps transcripts short. A real node repeats it. */
     public boolean isSendingSnapshot(NodeId from, NodeId to) {
-        return network.carriesSnapshot(from, to);
+        return !settings().isStrict() && network.carriesSnapshot(from, to);
     }
 
     public String names(List<RequestId> named) {
         return requests.names(named);
     }
 
-    public void stepped(NodeStatus status, ScriptedDisk disk) {
-        safety(status.configuration().clusterId()).stepped(status, disk);
+    public void stepped(Step step) {
+        NodeStatus status = step.server().status();
+        SafetyInvariants ofItsCluster = safety(status.configuration().clusterId());
+        ofItsCluster.stepped(status, step.server().disk());
+        if (status.commitIndex() > 0 && committed.configurations().isEmpty()) {
+            committed = ofItsCluster;
+        }
+        if (settings().isStrict()) {
+            history.stepped(step, committed, settings());
+        }
+        observer.accept(step);
     }
 
     private SafetyInvariants safety(ClusterId cluster) {
@@ -212,7 +305,7 @@ final class ScriptedCluster {
         safety.values().forEach(each -> each.wiped(server));
     }
 
-    public void print(String line) {
+    public void print(Supplier<String> line) {
         transcript.print(line);
     }
 }

@@ -15,7 +15,9 @@ import io.raftkit.model.SnapshotMetadata;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -48,6 +50,16 @@ final class ScriptedDisk {
             }
         }
 
+        LogId last() {
+            return entries.isEmpty() ? base : entries.get(entries.size() - 1).id();
+        }
+
+        boolean contains(LogId id) {
+            long offset = id.index() - base.index() - 1;
+            boolean isInLog = offset >= 0 && offset < entries.size();
+            return id.equals(isInLog ? entries.get((int) offset).id() : base);
+        }
+
         void become(Image other) {
             hardState = other.hardState;
             base = other.base;
@@ -61,7 +73,13 @@ final class ScriptedDisk {
     private final Image durable = new Image();
     private final Deque<Write> waiting = new ArrayDeque<>();
     private final Deque<Effect.FetchSnapshot> arriving = new ArrayDeque<>();
+    private final Map<LogEntry, Configuration> decoded = new IdentityHashMap<>();
     private long sequence;
+    private long version;
+
+    /** The incarnation whose damaged log this disk has set aside; null if there is none. */
+    private @Nullable Incarnation former;
+
     private @Nullable Snapshot snapshot;
 
     ScriptedDisk(Incarnation incarnation, HardState hardState, List<LogEntry> entries) {
@@ -78,12 +96,14 @@ final class ScriptedDisk {
 
     void write(long newSequence, Effect effect) {
         sequence = newSequence;
+        version++;
         written.apply(effect);
         waiting.add(new Write(newSequence, effect));
     }
 
     /** Compacts the log. The compaction becomes durable after the writes before it. */
     void compact(Effect.Compact compaction) {
+        version++;
         written.apply(compaction);
         waiting.add(new Write(sequence, compaction));
     }
@@ -101,6 +121,36 @@ final class ScriptedDisk {
             }
         }
         return last;
+    }
+
+    /** Makes a part of the oldest pending write durable, as a crash can: all but its last entry. */
+    void tear() {
+        Write oldest = waiting.peek();
+        if (oldest != null
+                && oldest.effect() instanceof Effect.Persist whole
+                && !whole.entries().isEmpty()) {
+            List<LogEntry> part = whole.entries().subList(0, whole.entries().size() - 1);
+            durable.apply(new Effect.Persist(whole.sequence(), whole.hardState(), whole.truncateAfter(), part));
+        }
+    }
+
+    /** Whether a write or a received snapshot is not durable yet. */
+    boolean isBusy() {
+        return !waiting.isEmpty() || isReceiving();
+    }
+
+    boolean isReceiving() {
+        return !arriving.isEmpty();
+    }
+
+    /** Changes whenever {@link #log} does. */
+    long version() {
+        return version;
+    }
+
+    /** The configuration in an entry of this disk. */
+    Configuration decode(LogEntry entry) {
+        return decoded.computeIfAbsent(entry, any -> Configuration.decode(entry.payload()));
     }
 
     @Nullable
@@ -176,11 +226,33 @@ final class ScriptedDisk {
         return durable.entries;
     }
 
+    /** Whether the entry is written, in the log or in a snapshot. */
+    boolean has(LogId id) {
+        return written.contains(id) || (snapshot != null && id.index() <= snapshot.index());
+    }
+
+    /** The last entry after a crash. A restart discards a log that lacks the snapshot's last entry. */
+    LogId durableLast() {
+        return snapshot == null || durable.contains(snapshot.lastIncluded()) ? durable.last() : snapshot.lastIncluded();
+    }
+
+    /** The active configuration after a crash; null if there is none. */
+    @Nullable
+    Configuration durableConfiguration() {
+        if (durableLast().equals(durable.last())) {
+            for (int i = durable.entries.size() - 1; i >= 0; i--) {
+                if (durable.entries.get(i).type() == EntryType.CONFIGURATION) {
+                    return decode(durable.entries.get(i));
+                }
+            }
+        }
+        return snapshot == null ? null : snapshot.metadata().configuration();
+    }
+
     /** Whether the entry is durable, in the log or in a snapshot. */
     boolean keeps(LogId id) {
         boolean isCovered = id.index() <= durable.base.index() || (snapshot != null && id.index() <= snapshot.index());
-        return isCovered
-                || durable.entries.stream().anyMatch(entry -> entry.id().equals(id));
+        return isCovered || durable.contains(id);
     }
 
     /** Whether all entries up to {@code index} are durable, in the log or in a snapshot. */
@@ -192,26 +264,40 @@ final class ScriptedDisk {
     }
 
     List<LogEntry> read(LogId after, LogId upTo) {
-        return written.entries.stream()
-                .filter(entry -> entry.index() > after.index() && entry.index() <= upTo.index())
-                .toList();
+        long first = written.base.index();
+        return after.equals(upTo)
+                ? List.of()
+                : List.copyOf(written.entries.subList((int) (after.index() - first), (int) (upTo.index() - first)));
     }
 
-    /** Replaces the disk with an empty one, which has a new incarnation. */
-    void wipe() {
+    /**
+     * Replaces the disk with an empty one, which has a new incarnation. With {@code onlyLog}, the snapshot stays, as
+     * when a store sets a damaged log aside.
+     */
+    void wipe(boolean onlyLog) {
+        former = onlyLog ? incarnation : null;
         UUID next = UUID.nameUUIDFromBytes(incarnation.value().toString().getBytes(UTF_8));
         incarnation = new Incarnation(next);
         durable.become(new Image());
-        snapshot = null;
+        snapshot = onlyLog ? snapshot : null;
+        crash();
     }
 
-    /** Drops all writes and received snapshots that are not durable, as a crash does, and returns the log. */
-    RecoveredLog recover() {
+    /** Drops all writes and received snapshots that are not durable. */
+    void crash() {
         waiting.clear();
         arriving.clear();
         sequence = 0;
+        version++;
         written.become(durable);
+    }
+
+    /** The durable log. */
+    RecoveredLog recover() {
         RecoveredLog.Scan scan = new RecoveredLog.Scan(incarnation, durable.base);
+        if (former != null) {
+            scan.follows(former);
+        }
         durable.entries.forEach(scan::append);
         scan.hardState(durable.hardState);
         return scan.finish();

@@ -13,6 +13,7 @@ import io.raftkit.model.Snapshot;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +38,11 @@ final class ScriptedDriver implements Effect.Visitor {
     }
 
     private void say(String what) {
-        cluster.print(id + " " + what);
+        say(() -> what);
+    }
+
+    private void say(Supplier<String> what) {
+        cluster.print(() -> id + " " + what.get());
     }
 
     private void send(NodeId to, Message message) {
@@ -76,7 +81,7 @@ final class ScriptedDriver implements Effect.Visitor {
     public void persist(Effect.Persist effect) {
         disk.write(effect.sequence(), effect);
         if (effect.truncateAfter() != Effect.Persist.NO_TRUNCATION) {
-            say("replaces the entries after " + effect.truncateAfter() + " with "
+            say(() -> "replaces the entries after " + effect.truncateAfter() + " with "
                     + MessageFormatter.ids(effect.entries()));
         }
     }
@@ -95,10 +100,19 @@ final class ScriptedDriver implements Effect.Visitor {
     @Override
     public void replicate(Effect.Replicate effect) {
         List<LogEntry> entries = disk.read(effect.previous(), effect.last());
+        LogId previous = effect.previous();
+        while (cluster.settings().splitsEntries() && entries.size() > 1) {
+            send(effect, previous, entries.subList(0, 1));
+            previous = entries.get(0).id();
+            entries = entries.subList(1, entries.size());
+        }
+        send(effect, previous, entries);
+    }
+
+    private void send(Effect.Replicate effect, LogId previous, List<LogEntry> entries) {
         send(
                 effect.to(),
-                new Message.AppendEntries(
-                        effect.term(), effect.round(), effect.previous(), entries, effect.commitIndex()));
+                new Message.AppendEntries(effect.term(), effect.round(), previous, entries, effect.commitIndex()));
     }
 
     @Override
@@ -124,7 +138,7 @@ final class ScriptedDriver implements Effect.Visitor {
 
     @Override
     public void commit(Effect.Commit effect) {
-        say("commits " + effect.index());
+        say(() -> "commits " + effect.index());
     }
 
     @Override
@@ -137,7 +151,8 @@ final class ScriptedDriver implements Effect.Visitor {
     public void accept(Effect.Accept effect) {
         LogId first = effect.first();
         LogId last = new LogId(first.term(), first.index() + effect.requests().size() - 1);
-        say("accepts " + cluster.names(effect.requests()) + ": " + first + (last.equals(first) ? "" : " to " + last));
+        say(() -> "accepts " + cluster.names(effect.requests()) + ": " + first
+                + (last.equals(first) ? "" : " to " + last));
     }
 
     @Override
@@ -179,7 +194,7 @@ final class ScriptedDriver implements Effect.Visitor {
         clusterId = effect.configuration().clusterId();
         configuration = effect.configuration();
         if (before != null && !before.equals(configuration)) {
-            say("uses configuration " + ConfigurationSyntax.of(configuration));
+            say(() -> "uses configuration " + ConfigurationSyntax.of(effect.configuration()));
         }
     }
 

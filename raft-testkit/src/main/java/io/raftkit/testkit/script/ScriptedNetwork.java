@@ -52,7 +52,7 @@ final class ScriptedNetwork {
 
     /** Sends a message; returns false if it is lost because the link is cut. */
     boolean send(InFlight message) {
-        boolean leaves = !cut.contains(new Link(message.from(), message.to()));
+        boolean leaves = cut.isEmpty() || !cut.contains(new Link(message.from(), message.to()));
         if (leaves) {
             underWay.add(message);
         }
@@ -65,6 +65,28 @@ final class ScriptedNetwork {
                 .anyMatch(one -> one.from().equals(from)
                         && one.to().equals(to)
                         && one.message() instanceof Message.InstallSnapshot);
+    }
+
+    /** The messages in flight that are not delayed. */
+    List<InFlight> underWay() {
+        return underWay;
+    }
+
+    /** The delayed messages. */
+    List<InFlight> held() {
+        return held;
+    }
+
+    /** Removes and returns the messages in flight between these servers. */
+    List<InFlight> takeAmong(Collection<NodeId> servers) {
+        List<InFlight> taken = new ArrayList<>();
+        underWay.removeIf(one -> one.isAmong(servers) && taken.add(one));
+        return taken;
+    }
+
+    /** Loses the messages in flight from and to all other servers. */
+    void isolate(Collection<NodeId> servers) {
+        underWay.removeIf(one -> !one.isAmong(servers));
     }
 
     /** Removes and returns the selected messages in flight, which the caller then delivers or drops. */

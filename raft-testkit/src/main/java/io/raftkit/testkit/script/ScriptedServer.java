@@ -1,6 +1,7 @@
 package io.raftkit.testkit.script;
 
 import io.raftkit.consensus.Effect;
+import io.raftkit.consensus.HostHeartbeats;
 import io.raftkit.consensus.Input;
 import io.raftkit.consensus.Message;
 import io.raftkit.consensus.RaftCore;
@@ -11,12 +12,16 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
-import io.raftkit.model.RaftConfig;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.Suffrage;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** A consensus core with its disk and clock. {@link ScriptedCluster} receives its messages and output. */
@@ -38,20 +43,43 @@ final class ScriptedServer {
     record StartOptions(List<Endpoint> members, @Nullable Suffrage joinAs) {}
 
     private final NodeId id;
-    private final RaftConfig config;
+    private final ScriptSettings settings;
     private StartOptions options;
     private final ScriptedDisk disk;
     private final ScriptedCluster cluster;
     private final ScriptedDriver driver;
     private final Deque<Input> inputs = new ArrayDeque<>();
+    private final RandomGenerator random;
+
+    /** The speed of this server's clock. */
+    private final double rate;
+
+    /** The servers whose hosts' heartbeats do not arrive here. */
+    private final Set<NodeId> silentHosts = new HashSet<>();
+
     private @Nullable RaftCore core;
-    private String role = "";
+
+    /** The status after the last step. */
+    private @Nullable NodeStatus status;
+
+    private boolean isHung;
+
+    /** The last time at which no received snapshot waited for the disk. */
+    private long receivesSince;
+
+    /** The changes of members and leader that this process has not answered. */
+    private int openRequests;
+
     private boolean mayFail;
     private long now = START;
 
-    ScriptedServer(NodeId id, RaftConfig config, StartOptions options, ScriptedDisk disk, ScriptedCluster cluster) {
+    ScriptedServer(NodeId id, StartOptions options, ScriptedDisk disk, ScriptedCluster cluster) {
         this.id = id;
-        this.config = config;
+        this.settings = cluster.settings();
+        this.random = settings.seed() == 0
+                ? () -> DRAW
+                : new SplittableRandom(31 * settings.seed() + id.value().hashCode());
+        this.rate = settings.clockRates().getOrDefault(id, 1.0);
         this.options = options;
         this.disk = disk;
         this.cluster = cluster;
@@ -70,14 +98,21 @@ final class ScriptedServer {
         if (isUp()) {
             throw new IllegalStateException(id + " has not crashed");
         }
-        RecoveredState state = new RecoveredState(disk.recover(), disk.snapshot(), options.members(), options.joinAs());
+        HostHeartbeats beats = settings.isHosted()
+                ? (peer, at) -> silentHosts.contains(peer) ? 2 * settings.electionTimeout() : 0
+                : HostHeartbeats.NONE;
+        RecoveredState state = new RecoveredState(
+                disk.recover(), disk.snapshot(), options.members(), options.joinAs(), "", settings.levels(), beats);
         try {
-            core = RaftCore.recover(id, config, state, () -> DRAW, now);
+            core = RaftCore.recover(id, settings.core(), state, random, now);
         } catch (StorageException e) {
-            cluster.print(id + " does not start: " + e.getMessage());
+            if (settings.isStrict()) {
+                throw e;
+            }
+            cluster.print(() -> id + " does not start: " + e.getMessage());
             return;
         }
-        role = StatusLine.role(status());
+        status = core.status(0);
         step(new Input.Tick());
     }
 
@@ -88,15 +123,22 @@ final class ScriptedServer {
 
     void crash() {
         running();
-        core = null;
+        stop();
     }
 
-    /** Replaces the disk of a crashed server with an empty one. */
-    void wipe() {
+    private void stop() {
+        core = null;
+        isHung = false;
+        openRequests = 0;
+        disk.crash();
+    }
+
+    /** Replaces the disk of a crashed server with an empty one, or only its log. */
+    void wipe(boolean onlyLog) {
         if (isUp()) {
             throw new IllegalStateException(id + " has not crashed");
         }
-        disk.wipe();
+        disk.wipe(onlyLog);
         driver.wiped();
         cluster.wiped(id);
     }
@@ -105,7 +147,24 @@ final class ScriptedServer {
         return core != null;
     }
 
-    private RaftCore running() {
+    /** Whether the server runs, and its disk does not hang. */
+    boolean isWorking() {
+        return isUp() && !isHung;
+    }
+
+    void hang(boolean hangs) {
+        isHung = hangs;
+    }
+
+    boolean leads() {
+        return isUp() && status().isLeader();
+    }
+
+    boolean hasOpenRequests() {
+        return openRequests > 0;
+    }
+
+    RaftCore running() {
         if (core == null) {
             throw new IllegalStateException(id + " has crashed");
         }
@@ -113,7 +172,8 @@ final class ScriptedServer {
     }
 
     NodeStatus status() {
-        return running().status(0);
+        running();
+        return Objects.requireNonNull(status);
     }
 
     /** The state of the server as a line of a transcript. */
@@ -137,26 +197,46 @@ final class ScriptedServer {
 
     private void stepOne(Input input) {
         try {
-            for (Effect effect : running().step(input, new ClockReading(now, 0))) {
+            NodeStatus before = status();
+            openRequests +=
+                    input instanceof Input.ChangeMembership || input instanceof Input.TransferLeadership ? 1 : 0;
+            receivesSince = disk.isReceiving() ? receivesSince : now;
+            List<Effect> effects = running().step(input, clocks());
+            status = running().status(0);
+            for (Effect effect : effects) {
                 effect.accept(driver);
-                sayRole(effect);
+                performed(effect, before);
             }
-            cluster.stepped(status(), disk);
+            cluster.stepped(new Step(this, before, input, effects));
         } catch (IllegalStateException e) {
             if (!mayFail) {
                 throw e;
             }
-            cluster.print(id + " stops: " + e.getMessage());
-            core = null;
+            cluster.print(() -> id + " stops: " + e.getMessage());
+            stop();
             inputs.clear();
         }
     }
 
-    private void sayRole(Effect effect) {
+    private void performed(Effect effect, NodeStatus before) {
         if (effect instanceof Effect.RoleChanged) {
-            String before = role;
-            role = StatusLine.role(status());
-            cluster.print(id + " " + before + " -> " + role);
+            cluster.print(() -> id + " " + StatusLine.role(before) + " -> " + StatusLine.role(status()));
+        } else if (effect instanceof Effect.FetchSnapshot) {
+            running().setDownloadStall(now - receivesSince);
+        } else if (effect instanceof Effect.Done || effect instanceof Effect.NotDone) {
+            openRequests--;
+        }
+    }
+
+    ClockReading clocks() {
+        return new ClockReading(now, 0);
+    }
+
+    /** Sets whether the heartbeats of a peer's host arrive, and tells the core about a change. */
+    void hearHost(NodeId peer, boolean arrive) {
+        boolean isChange = arrive ? silentHosts.remove(peer) : silentHosts.add(peer);
+        if (isChange && settings.isHosted() && isUp()) {
+            step(new Input.HostChanged(peer));
         }
     }
 
@@ -177,8 +257,18 @@ final class ScriptedServer {
 
     /** Advances the clock to the next deadline, and lets the core read it. */
     void timeout() {
-        now = Math.max(now, running().deadline());
+        cluster.advance(this, untilDeadline());
         step(new Input.Tick());
+    }
+
+    /** The real time until the core's next deadline, in nanoseconds. */
+    long untilDeadline() {
+        return (long) Math.ceil(Math.max(0, running().deadline() - now) / rate);
+    }
+
+    /** Advances this server's clock, at its own rate, by this much real time. */
+    void advance(long nanos) {
+        now += (long) Math.ceil(nanos * rate);
     }
 
     /** Lets the core read the clock. */
@@ -194,7 +284,7 @@ final class ScriptedServer {
 
     /** Advances the clock without letting the core read it. */
     void pass(long milliseconds) {
-        now += milliseconds * 1_000_000;
+        cluster.advance(this, milliseconds * 1_000_000);
     }
 
     /**
@@ -203,8 +293,7 @@ final class ScriptedServer {
      */
     void forgetLeader() {
         if (isUp()) {
-            long overdue = now + config.electionTimeout().toNanos();
-            now = Math.max(now, Math.min(overdue, running().deadline() - 1));
+            cluster.advance(this, Math.max(0, Math.min(settings.electionTimeout(), untilDeadline() - 1)));
         }
     }
 

@@ -61,8 +61,18 @@ final class ServerCommands {
         verbs.put("back", words -> servers.named(words.get(0)).pass(-Long.parseLong(words.get(1))));
         verbs.put("fail", words -> servers.named(words).forEach(ScriptedServer::failToWrite));
         verbs.put("disconnect", this::disconnect);
-        verbs.put("crash", words -> servers.named(words).forEach(ScriptedServer::crash));
-        verbs.put("wipe", words -> servers.named(words).forEach(ScriptedServer::wipe));
+        verbs.put("forget", words -> servers.named(words).forEach(ScriptedServer::forgetLeader));
+        verbs.put("hang", words -> servers.named(words).forEach(server -> server.hang(true)));
+        verbs.put("resume", words -> servers.named(words).forEach(server -> server.hang(false)));
+        verbs.put(
+                "unfit",
+                words -> servers.named(words).forEach(server -> server.running().setBehind(true)));
+        verbs.put(
+                "fit",
+                words -> servers.named(words).forEach(server -> server.running().setBehind(false)));
+        verbs.put("congest", words -> servers.named(words.get(0)).step(new Input.Congested(servers.id(words.get(1)))));
+        verbs.put("crash", this::crash);
+        verbs.put("wipe", this::wipe);
         verbs.put("status", words -> servers.named(words).forEach(server -> transcript.print(server.describe())));
         verbs.put("restart", this::restart);
         verbs.put("new", this::start);
@@ -139,12 +149,30 @@ final class ServerCommands {
         }
     }
 
+    private void crash(List<String> words) {
+        int keeping = words.indexOf("keeping");
+        for (ScriptedServer server : servers.named(keeping < 0 ? words : words.subList(0, keeping))) {
+            if (keeping >= 0) {
+                server.disk().received();
+                server.disk().sync(Integer.parseInt(words.get(keeping + 1)));
+                server.disk().tear();
+            }
+            server.crash();
+        }
+    }
+
+    private void wipe(List<String> words) {
+        boolean onlyLog = words.contains("log");
+        servers.named(onlyLog ? words.subList(0, words.size() - 1) : words).forEach(server -> server.wipe(onlyLog));
+    }
+
     private void restart(List<String> words) {
-        int of = words.indexOf("of");
-        for (ScriptedServer server : servers.named(of < 0 ? words : words.subList(0, of))) {
-            if (of >= 0) {
+        int list = Math.max(words.indexOf("of"), words.indexOf("joining"));
+        for (ScriptedServer server : servers.named(list < 0 ? words : words.subList(0, list))) {
+            if (list >= 0) {
+                Suffrage joinAs = words.get(list).equals("joining") ? Suffrage.LEARNER : null;
                 server.startOptions(
-                        new ScriptedServer.StartOptions(endpoints(words.subList(of + 1, words.size())), null));
+                        new ScriptedServer.StartOptions(endpoints(words.subList(list + 1, words.size())), joinAs));
             }
             server.start();
         }
@@ -166,10 +194,12 @@ final class ServerCommands {
     }
 
     private void join(List<String> words) {
-        Suffrage suffrage = words.size() < 3
-                ? Suffrage.LEARNER
-                : Suffrage.valueOf(words.get(2).toUpperCase(Locale.ROOT));
-        start(words.get(0), Set.of(words.get(0), words.get(1)), suffrage);
+        Set<String> told = new TreeSet<>(words);
+        Suffrage joinAs = Suffrage.LEARNER;
+        for (Suffrage named : Suffrage.values()) {
+            joinAs = told.remove(named.name().toLowerCase(Locale.ROOT)) ? named : joinAs;
+        }
+        start(words.get(0), told, joinAs);
     }
 
     private void start(String name, Set<String> told, @Nullable Suffrage joinAs) {

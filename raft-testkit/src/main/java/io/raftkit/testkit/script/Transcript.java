@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /** Collects the output of a script, without the lines that it hides. */
@@ -19,11 +20,30 @@ final class Transcript {
     private List<String> lines = new ArrayList<>();
     private boolean isQuiet;
 
+    /** Whether messages are omitted. */
+    private boolean isBrief;
+
+    /** Prints a line that is expensive to format. */
+    void print(Supplier<String> line) {
+        if (!isQuiet) {
+            print(line.get());
+        }
+    }
+
+    void printMessage(InFlight message, boolean isLost) {
+        if (!isQuiet && !isBrief) {
+            print(message + (isLost ? " (lost)" : ""));
+        }
+    }
+
     void print(String line) {
+        if (isQuiet) {
+            return;
+        }
         boolean isHidden = Arrays.stream(
                         CONFIGURATION.matcher(line).replaceAll("").split("[ ,:()]+", -1))
                 .anyMatch(hidden::contains);
-        if (!isQuiet && !isHidden) {
+        if (!isHidden) {
             lines.add(line);
         }
     }
@@ -47,6 +67,18 @@ final class Transcript {
         } else {
             hidden.removeAll(words);
         }
+    }
+
+    /** Runs {@code action} without printing its messages. */
+    void briefly(Runnable action) {
+        isBrief = true;
+        action.run();
+        isBrief = false;
+    }
+
+    /** Ends all output. */
+    void mute() {
+        isQuiet = true;
     }
 
     /** Runs {@code action} without output. */
