@@ -129,8 +129,21 @@ final class Configurations {
      * could restore.
      */
     boolean anyFrom(long commitIndex, Predicate<Configuration> condition) {
-        At committed = committed(commitIndex);
-        long from = committed == null ? 0 : committed.index();
-        return history.stream().anyMatch(at -> at.index() >= from && condition.test(at.configuration()));
+        return latestFrom(commitIndex, condition) != null;
+    }
+
+    /** The latest of the configurations that {@link #anyFrom} finds; null if it finds none. */
+    @Nullable
+    At latestFrom(long commitIndex, Predicate<Configuration> condition) {
+        for (Iterator<At> fromLast = history.descendingIterator(); fromLast.hasNext(); ) {
+            At at = fromLast.next();
+            if (condition.test(at.configuration())) {
+                return at;
+            }
+            if (at.index() <= commitIndex) {
+                break;
+            }
+        }
+        return null;
     }
 }

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  *       address; the connection tells the leader where this server is.
  *   <li>A learner or observer that has missed its removal. It asks for no pre-votes, so only the leader's answer to
  *       this search tells it.
- *   <li>One that must join again: the entry that added it was lost with its leader, or it was removed and is set to
- *       rejoin. It keeps its log and incarnation, as if an administrator had added it, so it forgets no vote.
+ *   <li>One that must join again: it was removed and is set to rejoin, or a leader before 0.9.0 admitted it by an entry
+ *       that was then lost. It keeps its log and incarnation, as if an administrator had added it, so it forgets no vote.
  * </ul>
  *
  * <p>A follower's configuration cannot tell a lost join from a removal, because it may be out of date. The index in the

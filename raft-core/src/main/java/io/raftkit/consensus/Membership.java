@@ -37,7 +37,7 @@ final class Membership {
     /** How long a member must be unresponsive before a server with its id and an empty disk may replace it. */
     private static final long REPLACEABLE_AFTER_NANOS = 60_000_000_000L;
 
-    /** Election timeouts without a response from a new voter after which the change is given up. */
+    /** Election timeouts for which a new voter is silent, or reports that it stores nothing, until the change fails. */
     private static final int MAX_SILENT_TIMEOUTS = 10;
 
     private record Pending(RequestId request, Configuration before, Configuration target) {}
@@ -50,7 +50,10 @@ final class Membership {
     private final Spares spares;
     private final Consumer<Configuration> append;
     private final Map<NodeId, CatchUp> catchingUp = new TreeMap<>();
-    private final Set<NodeId> removed = new TreeSet<>();
+
+    /** The servers that the latest configuration has admitted or removed. They are informed when it is committed. */
+    private final Set<NodeId> uninformed = new TreeSet<>();
+
     private final Map<NodeId, Sighting> otherIncarnations = new TreeMap<>();
     private @Nullable Pending pending;
     private long advancedAt = -1;
@@ -115,8 +118,8 @@ final class Membership {
         if (!isReady()) {
             return;
         }
-        removed.forEach(id -> server.outbox.send(id, new Message.Removed(server.configurationIndex())));
-        removed.clear();
+        uninformed.forEach(this::inform);
+        uninformed.clear();
         Configuration current = server.configuration();
         if (current.isJoint()) {
             append(current.left());
@@ -125,6 +128,15 @@ final class Membership {
         } else {
             followPolicy(current);
         }
+    }
+
+    private void inform(NodeId id) {
+        long index = server.configurationIndex();
+        server.outbox.send(
+                id,
+                server.isRemoved(id)
+                        ? new Message.Removed(index)
+                        : new Message.IntroduceResponse(server.configuration(), index));
     }
 
     private boolean isReady() {
@@ -136,8 +148,7 @@ final class Membership {
         Stream.concat(before.members().stream(), before.outgoing().stream())
                 .map(Member::id)
                 .filter(id -> !next.concerns(id))
-                .forEach(removed::add);
-        removed.removeIf(next::concerns);
+                .forEach(uninformed::add);
         catchingUp.keySet().removeIf(id -> next.isVoter(id) || !isSameIncarnation(id, before, next));
         append.accept(next);
     }
@@ -208,7 +219,7 @@ final class Membership {
     }
 
     private boolean isTooSlow(Member member) {
-        long silence = server.now() - followers.lastContact(member.id());
+        long silence = server.now() - followers.lastWorking(member.id());
         return catchUp(member).isTooSlow() || silence > MAX_SILENT_TIMEOUTS * server.electionTimeout();
     }
 
@@ -343,7 +354,10 @@ final class Membership {
                             + describe(inUse) + ": start it with the version of the members" + ofTransport);
         } else if (server.configuration().concerns(applicant.id())) {
             takePlaceAgain(applicant);
-            introduced(applicant.id(), applicant.incarnation(), 0);
+            introduced(applicant.id(), applicant.incarnation());
+            if (server.isConfigurationCommitted()) {
+                inform(applicant.id());
+            }
         } else if (server.quiescence.hasHost() && server.hasBeenMember(applicant.incarnation())) {
             // A removed replica's request may arrive late, and an empty replica repeats the request at each start.
             server.outbox.send(
@@ -356,9 +370,14 @@ final class Membership {
                 refuse(request, objection.get());
                 return;
             }
-            append(next);
-            answer(applicant.id(), 0);
+            admit(applicant.id(), next);
         }
+    }
+
+    /** Appends a configuration that names a server's incarnation for the first time. */
+    private void admit(NodeId id, Configuration next) {
+        append(next);
+        uninformed.add(id);
     }
 
     private void refuse(Message.Join request, String reason) {
@@ -414,15 +433,12 @@ final class Membership {
                     .map(member -> member.isVoter() ? member.with(Suffrage.LEARNER) : member)
                     .map(member -> server.configuration().with(member))
                     .filter(next -> next.objection().isEmpty())
-                    .ifPresent(this::append);
+                    .ifPresent(next -> admit(applicant.id(), next));
         }
     }
 
-    /**
-     * Compares the incarnation of a server whose disk may be empty with the recorded one, and answers with the
-     * configuration and the server's {@code nonce}.
-     */
-    void introduced(NodeId from, Incarnation incarnation, long nonce) {
+    /** Compares the incarnation of a server whose disk may be empty with the recorded one. */
+    void introduced(NodeId from, Incarnation incarnation) {
         Member member = server.configuration().member(from).orElse(null);
         if (member != null && member.incarnation().equals(Incarnation.UNKNOWN)) {
             identified(from, incarnation);
@@ -431,7 +447,6 @@ final class Membership {
         } else if (member != null && !member.isVoter()) {
             followers.restart(member);
         }
-        answer(from, nonce);
     }
 
     /**
@@ -476,13 +491,8 @@ final class Membership {
         if (isReady() && !current.isJoint()) {
             current.member(from)
                     .filter(member -> member.incarnation().equals(Incarnation.UNKNOWN))
-                    .ifPresent(member -> append(current.with(member.with(incarnation))));
+                    .ifPresent(member -> admit(from, current.with(member.with(incarnation))));
         }
-    }
-
-    private void answer(NodeId newcomer, long nonce) {
-        server.outbox.send(
-                newcomer, new Message.IntroduceResponse(server.configuration(), server.configurationIndex(), nonce));
     }
 
     /**

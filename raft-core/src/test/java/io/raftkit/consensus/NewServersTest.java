@@ -202,7 +202,20 @@ class NewServersTest {
         Member applicant = member("n4").with(Suffrage.LEARNER);
         List<Effect> effects = leader.receives(N4, new Message.Join(applicant));
         assertThat(inForce()).isEqualTo(THREE.with(applicant));
-        assertThat(effects).contains(send(N4, new Message.IntroduceResponse(THREE.with(applicant), 3)));
+        assertThat(Given.messages(effects)).as("not committed yet").isEmpty();
+        assertThat(leader.commitsWith(N2)).contains(send(N4, new Message.IntroduceResponse(THREE.with(applicant), 3)));
+    }
+
+    /** A removed server answers a configuration that lacks it with another request, so the two would never stop. */
+    @Test
+    void aRepeatedJoinGetsNoAnswerBeforeTheCommit() {
+        Message.Join join = new Message.Join(member("n4").with(Suffrage.LEARNER));
+        leader.receives(N4, join);
+        assertThat(Given.messages(leader.receives(N4, join))).isEmpty();
+
+        leader.commitsWith(N2);
+        assertThat(Given.messages(leader.receives(N4, join)))
+                .containsExactly(new Message.IntroduceResponse(inForce(), 3));
     }
 
     @Test

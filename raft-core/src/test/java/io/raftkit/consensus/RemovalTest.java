@@ -82,9 +82,43 @@ class RemovalTest {
 
     @Test
     void anOldRemovalMeansNothingToAServerThatWasAddedAgain() {
-        TestCore again = TestCore.of(3).configuration(2, THREE).start();
-        assertThat(again.receives(N2, new Message.Removed(1))).isEmpty();
+        TestCore again = removedAndAddedAgain().start();
+        assertThat(again.receives(N2, new Message.Removed(2))).isEmpty();
         assertThat(Given.messages(again.timesOut())).isNotEmpty();
+    }
+
+    /** Until its second removal is committed, it is a voter. */
+    @Test
+    void anOldRemovalMeansNothingToAServerThatIsBeingRemovedAgain() {
+        TestCore again = removedAndAddedAgain()
+                .log(1, 1, 1, 1)
+                .configuration(4, THREE.without(N1))
+                .start();
+        assertThat(again.receives(N2, new Message.Removed(2))).isEmpty();
+        assertThat(Given.messages(again.timesOut())).isNotEmpty();
+    }
+
+    private static TestCore.Setup removedAndAddedAgain() {
+        return TestCore.of(3).log(1, 1, 1).configuration(2, THREE.without(N1)).configuration(3, THREE);
+    }
+
+    /** A leader can append the next change in the step that commits its own removal. */
+    @Test
+    void aLaterConfigurationThatLacksTheServerTooDoesNotHideItsRemoval() {
+        TestCore removed = TestCore.of(3)
+                .log(1, 1, 1)
+                .configuration(2, THREE.without(N1))
+                .configuration(3, THREE.without(N1).without(N3))
+                .start();
+        assertThat(removed.receives(N2, new Message.Removed(2))).containsExactly(new Effect.Removed(2));
+    }
+
+    /** Servers before 0.9.0 report uncommitted configurations. */
+    @Test
+    void aNoticeThatContradictsTheCommittedLogIsIgnored() {
+        TestCore member = TestCore.of(3).log(1, 1, 1).configuration(3, THREE).start();
+        member.receives(N2, Given.heartbeat(1, "3@1", 3));
+        assertThat(member.receives(N3, new Message.Removed(2))).isEmpty();
     }
 
     /** It was partitioned while it was removed, and still has its old configuration. */
@@ -96,7 +130,7 @@ class RemovalTest {
                 .containsExactly(send(N3, Given.preVote(2, false)));
         leader.commitsWith(N2);
         assertThat(leader.receives(N3, Given.requestPreVote(3, "1@1")))
-                .containsExactly(send(N3, new Message.Removed(3)));
+                .containsExactly(send(N3, new Message.Removed(3)), send(N3, Given.preVote(2, false)));
     }
 
     /** It asks for no pre-votes. */

@@ -9,14 +9,22 @@ import io.raftkit.RaftNode;
 import io.raftkit.consensus.Message;
 import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
+import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.ServerRole;
 import io.raftkit.model.Suffrage;
 import io.raftkit.spi.Admission;
+import io.raftkit.spi.Envelope;
+import io.raftkit.spi.Transport;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,6 +37,7 @@ class LostJoinTest {
 
     private final VirtualCluster cluster = new VirtualCluster();
     private final NodeId joining = NodeId.of("n4");
+    private final Map<NodeId, Transport> transports = new HashMap<>();
     private Suffrage suffrage = Suffrage.LEARNER;
 
     @AfterEach
@@ -38,24 +47,39 @@ class LostJoinTest {
 
     @BeforeEach
     void begin() {
-        FIRST.forEach(id -> cluster.start(id, node -> node.members(MEMBERS).admission(Admission.ANY)));
+        FIRST.forEach(id -> start(id, cluster.network.transport(NodeId.of(id))));
         cluster.awaitLeaderOtherThan("n3");
+    }
+
+    private void start(String id, Transport transport) {
+        transports.put(NodeId.of(id), transport);
+        cluster.start(id, node -> node.members(MEMBERS).admission(Admission.ANY).transport(transport));
     }
 
     private RaftNode join(String id) {
         return cluster.start(id, node -> node.joinAs(suffrage, endpoint(id), MEMBERS.toArray(Endpoint[]::new)));
     }
 
-    /** Leaves n4 and the followers disconnected, and returns the leader. */
-    private RaftNode addWithoutCommit(int entriesBefore) {
+    /** Leaves the followers disconnected, and returns the leader. */
+    private RaftNode appendJoin(int entriesBefore) {
         RaftNode leader = cluster.leader();
         FIRST.stream().map(NodeId::of).filter(id -> !id.equals(leader.id())).forEach(cluster.network::disconnect);
         for (int i = 0; i < entriesBefore; i++) {
             var unused = leader.propose(Bytes.utf8("x"));
         }
         cluster.pass(ofMillis(10));
-        RaftNode added = join("n4");
-        cluster.await(() -> added.status().configuration().concerns(joining));
+        join("n4");
+        cluster.await(() -> leader.status().configuration().concerns(joining));
+        return leader;
+    }
+
+    /** Answers the join before it is committed, as a leader before 0.9.0 does. Also leaves n4 disconnected. */
+    private RaftNode addWithoutCommit(int entriesBefore) {
+        RaftNode leader = appendJoin(entriesBefore);
+        Configuration members = leader.status().configuration();
+        Message answer = new Message.IntroduceResponse(members, leader.status().configurationIndex());
+        transports.get(leader.id()).send(joining, new Envelope(GroupId.DEFAULT, members.clusterId(), answer));
+        cluster.await(() -> cluster.node("n4").status().configuration().concerns(joining));
         cluster.network.disconnect(joining);
         return leader;
     }
@@ -78,6 +102,20 @@ class LostJoinTest {
         assertThat(cluster.leader().status().configuration().concerns(joining)).isFalse();
         assertThat(cluster.node("n4").health().cause()).isEqualTo(NodeHealth.Cause.REMOVED);
         assertThat(cluster.events).containsOnlyOnce("n4 removed");
+    }
+
+    @Test
+    void nodeKeepsAskingUntilItsJoinIsCommitted() {
+        RaftNode first = appendJoin(0);
+        cluster.pass(ofMillis(500));
+        assertThat(cluster.node("n4").status().role()).isEqualTo(ServerRole.NEWCOMER);
+
+        cluster.stop(first.id().value());
+        FIRST.stream().map(NodeId::of).forEach(cluster.network::connect);
+        cluster.await(() -> cluster.node("n4").health().isReady());
+
+        assertThat(cluster.leader().status().configuration().concerns(joining)).isTrue();
+        assertThat(cluster.events).doesNotContain("n4 removed");
     }
 
     /** After 20 lost entries, the second join and the removal have lower indexes than the first join. */
@@ -109,11 +147,7 @@ class LostJoinTest {
     void removedNodeStaysOutAlthoughItNeverSawItsJoinCommitted(boolean restarts) {
         suffrage = Suffrage.OBSERVER;
         cluster.stop("n3");
-        cluster.start(
-                "n3",
-                node -> node.members(MEMBERS)
-                        .admission(Admission.ANY)
-                        .transport(cluster.losing("n3", Message.AppendEntriesResponse.class::isInstance)));
+        start("n3", cluster.losing("n3", Message.AppendEntriesResponse.class::isInstance));
         addWithoutCommit(2);
         cluster.network.connect(NodeId.of(cluster.follower("n1", "n2")));
         cluster.pass(ofSeconds(1));

@@ -122,8 +122,8 @@ public final class MemberRisks {
                         Risk.Kind.VOTER_GONE,
                         "the voter " + follower.id() + " has written nothing to its log for "
                                 + HealthCheck.text(Duration.ofNanos(follower.hungNanos()))
-                                + ", because its disk hangs or is full: repair the disk or replace the voter, and"
-                                + " stop no other voter until then"));
+                                + ", because its disk hangs or is full, or it cannot store a snapshot: repair the disk"
+                                + " or replace the voter, and stop no other voter until then"));
             }
         }
         Hold present = hold;

@@ -77,6 +77,11 @@ public final class SnapshotInstaller {
         refused = offer;
     }
 
+    /** For how long this node has been unable to store the offered snapshot; for ever if it refuses snapshots. */
+    public long stalledNanos() {
+        return durability.keepsWholeLog() ? Long.MAX_VALUE : receiver.stalledNanos();
+    }
+
     /** Why this node cannot catch up; null if it has refused no snapshot, or got the entries since. From any thread. */
     @Nullable
     public String refusal(NodeStatus status) {
