@@ -48,6 +48,7 @@ public final class Oracles {
                 new CommittedIsDurable(),
                 committedLog,
                 new ConfigurationSafety(committedLog),
+                new TrueRemovalNotices(committedLog, events),
                 new RemovedNodesDoNotCampaign(events),
                 new Monotonicity(),
                 new OneVotePerTerm(),

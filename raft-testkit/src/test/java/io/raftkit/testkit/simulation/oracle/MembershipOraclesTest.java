@@ -164,6 +164,24 @@ class MembershipOraclesTest {
     }
 
     @Test
+    void aNoticeOfARemovalThatIsNotCommittedIsReported() {
+        AtomicLong events = new AtomicLong(7);
+        TrueRemovalNotices oracle = new TrueRemovalNotices(committedLog, events::get);
+        NodeView sender = node("n1", OF_THREE, 1);
+        append(sender.log(), 1, EntryType.CONFIGURATION, OF_THREE.without(N2).encode());
+        append(sender.log(), 1, EntryType.CONFIGURATION, OF_THREE.encode());
+        append(sender.log(), 1, EntryType.CONFIGURATION, OF_THREE.without(N2).encode());
+
+        oracle.sent(sender, N2, new Message.Removed(2));
+        committedLog.changed(sender, follower(OF_THREE, 1, 0), follower(OF_THREE, 1, 3));
+        events.incrementAndGet();
+        oracle.sent(sender, N2, new Message.Removed(4));
+
+        events.incrementAndGet();
+        breaks("True Removal Notices", () -> oracle.sent(sender, N2, VOTE));
+    }
+
+    @Test
     void aCandidateWhoseLogSaysThatItWasRemovedIsReported() {
         RemovedNodesDoNotCampaign oracle = new RemovedNodesDoNotCampaign(() -> 7);
         Configuration without = OF_THREE.without(N1);
