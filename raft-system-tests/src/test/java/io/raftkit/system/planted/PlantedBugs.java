@@ -36,7 +36,8 @@ final class PlantedBugs {
     static final Path FEATURES = Path.of("src/test/resources/planted/features");
     static final Path DISKS = Path.of("src/test/resources/planted/disks");
     static final Path LINKS = Path.of("src/test/resources/planted/links");
-    static final List<Path> FOLDERS = List.of(CORE, COORDINATION, HOSTS, JOBS, FEATURES, DISKS, LINKS);
+    static final Path EXPLORED = Path.of("src/test/resources/planted/explored");
+    static final List<Path> FOLDERS = List.of(CORE, COORDINATION, HOSTS, JOBS, FEATURES, DISKS, LINKS, EXPLORED);
 
     private static final Duration LONG_SEARCH = Duration.ofMinutes(1);
     private static final int WANTED = Integer.getInteger("raftkit.planted.findings", 1);

@@ -1,0 +1,61 @@
+package io.raftkit.testkit.script;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+
+/**
+ * Ends the faults of an explored run, first for a smallest majority, and checks what must follow.
+ *
+ * @param seed decides which majority, and when the delayed messages arrive
+ * @param survivors the names of servers that belong to it in any case
+ * @param othersHang whether the other servers stay connected with hung disks, instead of being cut off
+ * @param isThorough whether all servers must then converge, which takes many steps
+ */
+record Ending(long seed, List<String> survivors, boolean othersHang, boolean isThorough) {
+    void play(ExploredCluster explored) {
+        explored.beginBlock();
+        explored.command("heal");
+        List<ScriptedServer> crashed = explored.servers(server -> !server.isUp());
+        if (!crashed.isEmpty()) {
+            explored.command("restart", crashed);
+        }
+        explored.command("resume");
+        explored.command("fit");
+        List<ScriptedServer> majority = smallestMajority(explored);
+        List<ScriptedServer> others = explored.servers(server -> !majority.contains(server));
+        boolean hang = othersHang && !others.isEmpty();
+        if (hang) {
+            explored.command("hang", others);
+        }
+        releaseIf(seed % 3 == 0, explored);
+        explored.command("serve", hang ? List.of() : majority);
+        if (isThorough) {
+            explored.beginBlock();
+            explored.command("resume");
+            releaseIf(true, explored);
+            explored.command("converge");
+        }
+    }
+
+    private static void releaseIf(boolean condition, ExploredCluster explored) {
+        if (condition && !explored.cluster.network().held().isEmpty()) {
+            explored.command("release");
+        }
+    }
+
+    private List<ScriptedServer> smallestMajority(ExploredCluster explored) {
+        List<ScriptedServer> group = explored.servers();
+        List<ScriptedServer> order =
+                explored.servers(server -> !survivors.contains(server.id().value()));
+        Collections.shuffle(order, new Random(seed));
+        for (ScriptedServer failing : order) {
+            if (LivenessCommands.mustServe(
+                    explored.cluster,
+                    group.stream().filter(each -> each != failing).toList())) {
+                group.remove(failing);
+            }
+        }
+        return group;
+    }
+}
