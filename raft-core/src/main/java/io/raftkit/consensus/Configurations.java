@@ -84,7 +84,8 @@ final class Configurations {
     }
 
     private static Stream<Incarnation> incarnations(At at) {
-        return at.configuration().members().stream().map(Member::incarnation);
+        return Stream.concat(at.configuration().members().stream(), at.configuration().outgoing().stream())
+                .map(Member::incarnation);
     }
 
     /** The current configuration; null before the cluster is bootstrapped. */

@@ -113,6 +113,33 @@ class RemovalTest {
         assertThat(removed.receives(N2, new Message.Removed(2))).containsExactly(new Effect.Removed(2));
     }
 
+    /** It replays the history before the entry that adds it. */
+    @Test
+    void aNoticeBeforeTheCommittedConfigurationIsIgnored() {
+        TestCore joining = TestCore.of(3)
+                .log(1, 1, 1)
+                .configuration(2, THREE.without(N1))
+                .configuration(3, THREE.without(N1).without(N3))
+                .start();
+        joining.receives(N2, Given.heartbeat(1, "3@1", 3));
+        assertThat(joining.receives(N2, new Message.Removed(2))).isEmpty();
+    }
+
+    /** The oldest configuration that the leader knows still has the server, as an outgoing voter. */
+    @Test
+    void aNoticeDoesNotNameTheJointConfigurationBeforeTheRemoval() {
+        Configuration target = THREE.without(N3).with(member("n4"));
+        TestCore later = TestCore.of(3)
+                .log(1, 1)
+                .configuration(1, target.jointWith(THREE))
+                .configuration(2, target)
+                .start()
+                .leads();
+        assertThat(Given.messages(later.receives(N3, question("n3"))))
+                .filteredOn(Message.Removed.class::isInstance)
+                .containsExactly(new Message.Removed(2));
+    }
+
     /** Servers before 0.9.0 report uncommitted configurations. */
     @Test
     void aNoticeThatContradictsTheCommittedLogIsIgnored() {

@@ -134,11 +134,7 @@ final class ScriptedDisk {
         }
     }
 
-    /** Whether a write or a received snapshot is not durable yet. */
-    boolean isBusy() {
-        return !waiting.isEmpty() || isReceiving();
-    }
-
+    /** Whether a received snapshot is not durable yet. */
     boolean isReceiving() {
         return !arriving.isEmpty();
     }

@@ -136,6 +136,8 @@ final class AbstractStates {
         hash = with(hash, place(ofOther.configuration(), other));
         hash = with(hash, Long.compare(ofOne.term(), ofOther.term()));
         hash = with(hash, compareLogs(one, other));
+        hash = with(hash, ofOne.configurationIndex() > ofOther.lastIndex() + 1);
+        hash = with(hash, ofOne.lastIndex() > ofOther.lastIndex() + 1);
         return with(hash, Long.compare(ofOne.configurationIndex(), ofOther.configurationIndex()));
     }
 

@@ -55,7 +55,7 @@ final class Adversary {
             case START -> start(explored.names.get(random.nextInt(explored.names.size())));
             case WIPE -> at(this::mayLoseItsDisk, this::wipe);
             case HANG -> at(ScriptedServer::isWorking, server -> explored.command("hang", server));
-            case SYNC -> at(server -> server.isUp() && (server.disk().isBusy() || !server.isWorking()), this::sync);
+            case SYNC -> at(server -> server.isUp() && (isStoring(server) || !server.isWorking()), this::sync);
             case SNAPSHOT -> at(leaderOrAny(), this::snapshot);
             case PROPOSE -> at(ScriptedServer::leads, this::propose);
             case READ -> at(leaderOrAny(), this::read);
@@ -132,14 +132,18 @@ final class Adversary {
         explored.dropAll();
     }
 
+    /** Changes the members, sometimes under load. Like an operator, it often removes a server that is cut off. */
     private void change(ScriptedServer leader) {
-        List<String> words =
-                new MemberChanges(explored, leader.status().configuration(), random).draw(opening.hasLeases);
+        List<ScriptedServer> group = groups.around(leader, random);
+        MemberChanges changes = new MemberChanges(explored, leader.status().configuration(), random);
+        List<String> words = oneIn(5) ? changes.removalOutside(group) : changes.draw(opening.hasLeases);
         if (words.isEmpty()) {
             return;
         }
+        if (oneIn(5)) {
+            explored.command("propose", leader, "x", "y", "z");
+        }
         explored.command("change", leader, words);
-        List<ScriptedServer> group = groups.around(leader, random);
         switch (random.nextInt(9)) {
             case 0, 1, 2 -> explored.command("run", Opening.TIMEOUT / 2, group);
             case 3, 4 -> explored.command("run", Opening.TIMEOUT, group, "until", "change");
@@ -226,7 +230,7 @@ final class Adversary {
         List<ScriptedServer> crashing = groups.around(first, random).stream()
                 .filter(each -> isOne ? each == first : each.isUp())
                 .toList();
-        boolean keepsWrites = random.nextBoolean() && first.disk().isBusy();
+        boolean keepsWrites = random.nextBoolean() && isStoring(first);
         explored.command("crash", crashing, keepsWrites ? List.of("keeping", random.nextInt(3)) : List.of());
         List<ScriptedServer> others = explored.servers(ScriptedServer::isUp);
         if (oneIn(3) && !others.isEmpty()) {
@@ -280,8 +284,12 @@ final class Adversary {
         }
     }
 
+    private static boolean isStoring(ScriptedServer server) {
+        return server.running().isWriting() || server.disk().isReceiving();
+    }
+
     private void sync(ScriptedServer server) {
-        if (server.disk().isBusy() && (server.isWorking() || random.nextBoolean())) {
+        if (isStoring(server) && (server.isWorking() || random.nextBoolean())) {
             boolean isPartial = random.nextBoolean() && server.running().isWriting();
             explored.command("persist", server, isPartial ? List.of(1) : List.of());
         } else {

@@ -35,6 +35,12 @@ final class MemberChanges {
         };
     }
 
+    List<String> removalOutside(List<ScriptedServer> group) {
+        return explored.any(random, server -> !group.contains(server) && current.concerns(server.id()))
+                .map(server -> List.of("-" + server.id()))
+                .orElse(List.of());
+    }
+
     private List<String> lease() {
         int choice = random.nextInt(Opening.LEASES.size() + 1);
         return List.of("lease", String.valueOf(choice == 0 ? 0 : Opening.LEASES.get(choice - 1)));

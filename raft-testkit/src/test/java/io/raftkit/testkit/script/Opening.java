@@ -70,7 +70,8 @@ final class Opening {
             explored.command("empty", founders);
             explored.command("tick");
         } else if (hasOneTime) {
-            explored.command("quietly", "run", 3 * TIMEOUT);
+            explored.command("quietly", "serve");
+            explored.command("quietly", "run", TIMEOUT / 4); // a round of heartbeats begins the lease
         } else {
             explored.command("leader", "n1");
         }
