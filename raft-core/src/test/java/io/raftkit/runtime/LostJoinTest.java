@@ -22,6 +22,7 @@ import io.raftkit.spi.Transport;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -78,7 +79,8 @@ class LostJoinTest {
         RaftNode leader = appendJoin(entriesBefore);
         Configuration members = leader.status().configuration();
         Message answer = new Message.IntroduceResponse(members, leader.status().configurationIndex());
-        transports.get(leader.id()).send(joining, new Envelope(GroupId.DEFAULT, members.clusterId(), answer));
+        Objects.requireNonNull(transports.get(leader.id()))
+                .send(joining, new Envelope(GroupId.DEFAULT, members.clusterId(), answer));
         cluster.await(() -> cluster.node("n4").status().configuration().concerns(joining));
         cluster.network.disconnect(joining);
         return leader;

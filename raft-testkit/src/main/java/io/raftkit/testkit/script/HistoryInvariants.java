@@ -84,7 +84,7 @@ final class HistoryInvariants {
                     by != null && !by.names(server.id(), server.disk().incarnation()),
                     "True Removal",
                     () -> server.id() + " believes that entry " + removed.configurationIndex() + " has removed it");
-        } else if (effect instanceof Effect.Done done && changes.containsKey(done.request())) {
+        } else if (effect instanceof Effect.Done done) {
             changeIsCommitted(server, done, history);
         } else if (effect instanceof Effect.Suspicious suspicious) {
             throw new Violation(
@@ -123,6 +123,9 @@ final class HistoryInvariants {
 
     private void changeIsCommitted(ScriptedServer server, Effect.Done done, SafetyInvariants history) {
         Configuration target = changes.remove(done.request());
+        if (target == null) {
+            return; // a transfer
+        }
         Configuration committed = history.configurations().get(done.index());
         require(
                 committed != null && !committed.isJoint() && committed.voters().equals(target.voters()),

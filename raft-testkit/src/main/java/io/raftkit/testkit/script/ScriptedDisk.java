@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -73,7 +72,7 @@ final class ScriptedDisk {
     private final Image durable = new Image();
     private final Deque<Write> waiting = new ArrayDeque<>();
     private final Deque<Effect.FetchSnapshot> arriving = new ArrayDeque<>();
-    private final Map<LogEntry, Configuration> decoded = new IdentityHashMap<>();
+    private final IdentityHashMap<LogEntry, Configuration> decoded = new IdentityHashMap<>();
     private long sequence;
     private long version;
 

@@ -6,6 +6,7 @@ import io.raftkit.consensus.Message;
 import io.raftkit.consensus.ReadLease;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.ServerRole;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -40,7 +41,7 @@ final class AbstractStates {
     }
 
     private boolean hit(long hash) {
-        int slot = (int) ((hash ^ hash >>> 29) * GOLDEN >>> Long.SIZE - BITS);
+        int slot = (int) (((hash ^ (hash >>> 29)) * GOLDEN) >>> (Long.SIZE - BITS));
         boolean isBetter = hits[slot] == 0 || move < fewestMoves[slot];
         hits[slot] = Math.max(hits[slot], hits[slot] + 1);
         if (isBetter) {
@@ -58,11 +59,15 @@ final class AbstractStates {
         return with(hash, value ? 1 : 0);
     }
 
+    @SuppressWarnings("EnumOrdinal") // unlike hashCode, it is the same in each JVM
+    private static long with(long hash, ServerRole role) {
+        return with(hash, role.ordinal());
+    }
+
     void stepped(Step step, ExploredCluster explored) {
         NodeStatus before = step.before();
-        long hash =
-                with(describe(step.server(), before, explored), before.role().ordinal());
-        hash = with(hash, step.server().status().role().ordinal());
+        long hash = with(describe(step.server(), before, explored), before.role());
+        hash = with(hash, step.server().status().role());
         if (step.input() instanceof Input.Receive received) {
             ScriptedServer sender = explored.cluster.servers().named(received.from());
             hash = with(hash, kind(received.message()));
@@ -184,7 +189,7 @@ final class AbstractStates {
         }
         hash = with(hash, place(receiver.status().configuration(), sender));
         hash = with(hash, place(receiver.status().configuration(), receiver));
-        return with(hash, receiver.status().role().ordinal());
+        return with(hash, receiver.status().role());
     }
 
     private static boolean holdsLease(ScriptedServer server) {

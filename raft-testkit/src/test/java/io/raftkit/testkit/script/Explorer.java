@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
@@ -108,18 +109,20 @@ public final class Explorer {
 
     /** A short run to a state that few runs have reached. */
     private ExploredRun promising() {
-        ExploredRun best = null;
-        double lowest = Double.MAX_VALUE;
-        for (int i = 0; i < CANDIDATES; i++) {
-            int slot = slots.get(random.nextInt(slots.size()));
-            ExploredRun run = shortest.get(slot);
-            double cost = Math.pow(run.moves().size() + 1, 2) * Math.sqrt(states.hits(slot));
-            if (cost < lowest) {
-                lowest = cost;
-                best = run;
-            }
+        int best = slots.get(random.nextInt(slots.size()));
+        for (int i = 1; i < CANDIDATES; i++) {
+            int other = slots.get(random.nextInt(slots.size()));
+            best = cost(other) < cost(best) ? other : best;
         }
-        return best;
+        return runTo(best);
+    }
+
+    private double cost(int slot) {
+        return Math.pow(runTo(slot).moves().size() + 1, 2) * Math.sqrt(states.hits(slot));
+    }
+
+    private ExploredRun runTo(int slot) {
+        return Objects.requireNonNull(shortest.get(slot));
     }
 
     /** Plays one run, and keeps each of its beginnings that has found a state. */
