@@ -88,8 +88,8 @@ class StalledNewVoterTest {
     }
 
     @Test
-    void changeOutlastsAFailureAndASlowDownload() {
-        CompletableFuture<Long> change = addVoter(node -> node.snapshots(new FullStore(2)));
+    void changeOutlastsAnOutageAndASlowDownload() {
+        CompletableFuture<Long> change = addVoter(node -> node.snapshots(new FullStore(3)));
 
         cluster.pass(ELECTION_TIMEOUT.multipliedBy(50));
         assertThat(change).isNotDone();

@@ -19,37 +19,61 @@ class DownloadStallTest {
         assertThat(stall.nanos(600 * SECOND)).as("waits for the next piece").isZero();
     }
 
+    /** An attempt fails at each of these numbers of bytes, one a second. */
+    private void failsAt(long... bytes) {
+        for (int attempt = 0; attempt < bytes.length; attempt++) {
+            if (bytes[attempt] > 0) {
+                stall.stored(bytes[attempt]);
+            }
+            stall.failed(attempt * SECOND);
+        }
+    }
+
     @Test
-    void downloadThatBeginsAgainAfterOneFailureProgresses() {
-        stall.stored(900);
-        stall.failed(SECOND);
-        assertThat(stall.nanos(5 * SECOND)).isEqualTo(4 * SECOND);
+    void twoFailuresAreNoStall() {
+        failsAt(100, 800);
+        assertThat(stall.nanos(60 * SECOND)).isZero();
+    }
+
+    @Test
+    void downloadThatBeginsAgainAfterAnOutageProgresses() {
+        failsAt(800, 0, 0, 0);
+        assertThat(stall.nanos(10 * SECOND)).isEqualTo(9 * SECOND);
 
         stall.stored(100);
-        assertThat(stall.nanos(6 * SECOND)).isZero();
+        assertThat(stall.nanos(10 * SECOND)).isZero();
     }
 
     @Test
     void downloadThatKeepsFailingProgressesOnlyBeyondItsFailures() {
-        for (int attempt = 1; attempt <= 4; attempt++) {
-            stall.stored(900);
-            stall.failed(attempt * SECOND);
-        }
+        failsAt(900, 900, 900);
         stall.stored(900);
-        assertThat(stall.nanos(10 * SECOND)).isEqualTo(8 * SECOND);
+        assertThat(stall.nanos(10 * SECOND)).isEqualTo(10 * SECOND);
 
         stall.stored(901);
         assertThat(stall.nanos(10 * SECOND)).isZero();
     }
 
+    /** Other downloads hold the host's permits, and a failed one would have released its own. */
     @Test
-    void failureIsForgottenWhenTheNodeHasGotFurtherInAnotherWay() {
+    void waitForThePermitAfterAnOutageIsNoStall() {
+        failsAt(0, 0, 0);
+        stall.waitsForPermit();
+        assertThat(stall.nanos(60 * SECOND)).isZero();
+
+        stall.callsStore(1, 60 * SECOND);
+        stall.failed(60 * SECOND);
+        assertThat(stall.nanos(61 * SECOND)).isEqualTo(60 * SECOND);
+    }
+
+    @Test
+    void failuresAreForgottenWhenTheNodeHasGotFurtherInAnotherWay() {
         stall.offered(7);
-        stall.failed(0);
+        failsAt(0, 0, 0);
         stall.offered(7);
-        assertThat(stall.nanos(SECOND)).isEqualTo(SECOND);
+        assertThat(stall.nanos(5 * SECOND)).isEqualTo(5 * SECOND);
 
         stall.offered(8);
-        assertThat(stall.nanos(SECOND)).isZero();
+        assertThat(stall.nanos(5 * SECOND)).isZero();
     }
 }
