@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 
 /** Offers load in virtual time, and watches whether the sessions that hold locks stay certain. */
 final class Callers {
@@ -19,6 +20,9 @@ final class Callers {
     final Set<Session> lostLocks = new HashSet<>();
     final List<Throwable> failures = new ArrayList<>();
     int successes;
+
+    /** The latencies of the successes. */
+    final List<Long> millis = new ArrayList<>();
 
     private final VirtualLoop loop;
     private final SplittableRandom random = new SplittableRandom(1);
@@ -35,6 +39,13 @@ final class Callers {
         int before = successes;
         pass(seconds);
         return (double) (successes - before) / seconds;
+    }
+
+    /** Sends a batch at regular times, for so many seconds, without letting time pass. */
+    void batches(int count, int everyMillis, int seconds, IntFunction<CompletableFuture<?>> request) {
+        for (long at = 0; at < seconds * SECOND; at += everyMillis * 1_000_000L) {
+            loop.schedule(at, () -> IntStream.range(0, count).forEach(i -> record(request.apply(i))));
+        }
     }
 
     /** Starts callers that each send the next request when the last one is answered, for so many seconds. */
@@ -55,19 +66,30 @@ final class Callers {
     }
 
     void record(CompletableFuture<?> answer) {
+        long begun = loop.nanoTime();
         var unused = answer.whenComplete((result, failure) -> {
             if (failure == null) {
                 successes++;
+                millis.add((loop.nanoTime() - begun) / 1_000_000);
             } else {
                 failures.add(failure);
             }
         });
     }
 
+    long quantileMillis(double share) {
+        return millis.stream().sorted().toList().get((int) (share * (millis.size() - 1)));
+    }
+
+    /** Looks at the locks on timers, because a slow state machine lets time pass within one task. */
     void pass(int seconds) {
-        for (int i = 0; i < 10 * seconds; i++) {
-            loop.pass(Duration.ofMillis(100));
-            lockHolders.stream().filter(each -> each.remaining().isZero()).forEach(lostLocks::add);
+        for (int i = 1; i <= 10 * seconds; i++) {
+            loop.schedule(
+                    i * SECOND / 10,
+                    () -> lockHolders.stream()
+                            .filter(each -> each.remaining().isZero())
+                            .forEach(lostLocks::add));
         }
+        loop.pass(Duration.ofSeconds(seconds));
     }
 }

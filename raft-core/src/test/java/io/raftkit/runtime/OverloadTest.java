@@ -149,6 +149,45 @@ class OverloadTest {
         assertThat(callers.successes).isGreaterThan(85 * seconds).isEqualTo(applied);
     }
 
+    /** The larger batches exceed the limit, so a part of each must wait. They need 72 % of the links. */
+    @ParameterizedTest
+    @CsvSource({"100, 2000, 1000", "68, 25000, 1900"})
+    void batchesThatTheLinksCanCarryAreNotRefusedAfterAnOverload(int count, int bytes, int everyMillis) {
+        startWithSlow("link");
+        Callers batches = new Callers(cluster.loop);
+        batches.batches(count, everyMillis, 70, sender("leader", Bytes.wrap(new byte[bytes])));
+        callers.batches(1, 20, 70, sender("leader", SMALL));
+        callers.offer(100, 25, sender("leader", COMMAND));
+        assertThat(batches.failures).isNotEmpty();
+        callers.pass(15);
+
+        batches.failures.clear();
+        callers.failures.clear();
+        callers.pass(30);
+
+        assertThat(batches.failures).isEmpty();
+        assertThat(callers.failures).isEmpty();
+    }
+
+    @Test
+    void batchesTakeOneRoundTripAgainAfterAShortStall() {
+        start();
+        hardware.oneWay = Duration.ofMillis(30);
+        Callers batches = new Callers(cluster.loop);
+        batches.batches(100, 1000, 30, sender("leader", Bytes.wrap(new byte[2000])));
+        callers.batches(1, 20, 30, sender("leader", SMALL));
+        callers.pass(3);
+        long before = batches.quantileMillis(1);
+
+        disks.values().forEach(disk -> disk.sync = Duration.ofMillis(400));
+        cluster.loop.schedule(100_000_000, () -> disks.values().forEach(disk -> disk.sync = Duration.ofMillis(2)));
+        callers.pass(10);
+        batches.millis.clear();
+        callers.pass(10);
+
+        assertThat(batches.quantileMillis(1)).isLessThan(before + hardware.oneWay.toMillis());
+    }
+
     @Test
     void forwardedCommandsDoNotEnterTheLogAfterTheirCallersHaveGivenUp() {
         startWithSlow("link");

@@ -106,15 +106,18 @@ final class CommitBacklog {
         return isWithin(new CommitPace.Limits(limit, limit, 0));
     }
 
-    /** Records that commands without room are refused until this time. */
-    void refusingUntil(long time) {
-        if (pace.hasQueued()) { // otherwise they were lost or have stalled, which says nothing about other groups
-            pipeline.refusingUntil(time);
+    /**
+     * Records a refusal. Further commands without room are refused at once for 1 s, which is the least time that a full
+     * backlog takes. So a refusal can lead to the next one only while the links or disks are never idle.
+     */
+    void refused(long now) {
+        if (pace.hasQueued()) { // otherwise the commands were lost or have stalled, which shows no overload
+            pipeline.refusingUntil(now + timeoutNanos / 10);
         }
     }
 
-    /** Whether a group of this host refuses commands, and this one probably shares its bottleneck. */
-    boolean sharesOverload(long now) {
+    /** Whether this group refuses commands, or another of this host does and probably has the same bottleneck. */
+    boolean isRefusing(long now) {
         return pace.hasQueued() && pipeline.isRefusing(now);
     }
 
@@ -259,6 +262,9 @@ final class CommitBacklog {
         lastSettledAddedAt = last.addedAt();
         bytes -= size;
         recount();
+        if (isRefusing(now) && pipeline.bytes() > pace.limits().host() / 2) {
+            pipeline.refusingUntil(now + timeoutNanos / 20); // the least time that half of a full backlog takes
+        }
     }
 
     /** Forgets the backlog, because the leader has changed. */

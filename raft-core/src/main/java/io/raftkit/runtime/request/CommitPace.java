@@ -106,7 +106,10 @@ final class CommitPace {
         return now - saturatedUntil < 0;
     }
 
-    /** Records that a command has found no room. The limit then keeps the latency low, which hides the saturation. */
+    /**
+     * Records that a command has found no room. The limit then keeps the latency low, which hides the saturation. That
+     * ends under a light load, because fast commands that fill the limit raise it, and no fast command lowers it.
+     */
     void full(long now) {
         if (isSaturated(now)) {
             saturatedUntil = now + 3 * timeoutNanos / 10;
@@ -115,7 +118,8 @@ final class CommitPace {
 
     void measure(Sample sample, boolean isRefusing, long now) {
         long latency = sample.latency();
-        if (!sample.isAlone() && sample.longestLatency() > 3 * unloadedNanos() + timeoutNanos / 100) {
+        long queuedNanos = 3 * unloadedNanos() + timeoutNanos / 100;
+        if (!sample.isAlone() && sample.longestLatency() > queuedNanos) {
             saturatedUntil = now + 3 * timeoutNanos / 10;
         }
         boolean isSaturated = isSaturated(now);
@@ -131,11 +135,15 @@ final class CommitPace {
         double nanos = 1.0 + (isSaturated ? Math.max(latency, sample.sendNanos()) : latency);
         rate = sample.bytes() / nanos;
         double gain = Math.min(MAX_GAIN, allowedNanos() / nanos);
-        // The leader's state machine delays a follower's commands too, so a follower is generous until it refuses.
-        long least = isSaturated && (isLeader || isRefusing) ? 0 : guessBytes;
+        Limits least = limits; // a command that has not queued shows only the rate of the clients
+        if (!isSaturated || !(isLeader || isRefusing)) { // the leader sees a forwarded burst early, and gives it turns
+            least = new Limits(guessBytes, guessBytes, 0);
+        } else if (latency > queuedNanos) {
+            least = new Limits(0, 0, 0);
+        }
         limits = new Limits(
-                Math.max(least, (long) (gain * sample.bytes())),
-                Math.max(least, (long) (gain * sample.ownBytes())),
+                Math.max(least.host(), (long) (gain * sample.bytes())),
+                Math.max(least.group(), (long) (gain * sample.ownBytes())),
                 gain < 2 ? 0 : 2 * sample.ownBytes());
     }
 
