@@ -29,8 +29,11 @@ final class Hardware {
     /** Whether the links lose all messages. */
     boolean isCut;
 
+    /** Whether the messages of a group do not wait for those of other groups, as if they took turns in small steps. */
+    boolean hasLanes;
+
     private final VirtualLoop loop;
-    private final Map<List<NodeId>, Long> freeAt = new HashMap<>();
+    private final Map<List<?>, Long> freeAt = new HashMap<>();
 
     /** Syncs all queued writes at once, as the shipped stores do. */
     final class Disk extends OverridableLog {
@@ -99,10 +102,10 @@ final class Hardware {
     private long delay(NodeId from, NodeId to, Envelope envelope) {
         EncodedMessage message = MessageCodec.encode(envelope);
         long now = loop.nanoTime();
+        List<?> lane = hasLanes ? List.of(from, to, envelope.group()) : List.of(from, to);
         // One more nanosecond keeps the order of the timers.
-        long sentAt =
-                Math.max(now, freeAt.getOrDefault(List.of(from, to), now)) + message.sizeBytes() * linkNanosPerByte + 1;
-        freeAt.put(List.of(from, to), sentAt);
+        long sentAt = Math.max(now, freeAt.getOrDefault(lane, now)) + message.sizeBytes() * linkNanosPerByte + 1;
+        freeAt.put(lane, sentAt);
         boolean overtakes = message.isUrgent() && !envelope.group().equals(GroupId.DEFAULT);
         return oneWay.toNanos() + (overtakes ? 0 : sentAt - now);
     }

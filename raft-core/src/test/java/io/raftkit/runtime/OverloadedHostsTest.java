@@ -73,6 +73,22 @@ class OverloadedHostsTest {
     }
 
     @Test
+    void aBurstOfOneGroupDoesNotDelayAGroupThatHasItsOwnTurnsOnTheLinks() {
+        List<RaftNode> leaders = start(2);
+        hardware.hasLanes = true;
+        Callers quiet = new Callers(hosts.loop);
+        // The last commands of the quiet group have waited for a link, as they do for a full socket buffer.
+        quiet.batches(8, 1000, 20, any -> leaders.get(1).propose(COMMAND));
+        callers.batches(350, 10_000, 20, any -> leaders.get(0).propose(COMMAND));
+
+        quiet.offer(20, 20, any -> leaders.get(1).propose(Bytes.utf8("x")));
+
+        assertThat(callers.failures).isEmpty();
+        assertThat(quiet.failures).isEmpty();
+        assertThat(quiet.quantileMillis(0.99)).isLessThan(500);
+    }
+
+    @Test
     void aGroupThatBeginsLaterGetsItsShare() {
         List<RaftNode> leaders = start(2);
         callers.keepPending(150, 30, any -> leaders.get(0).propose(COMMAND));

@@ -91,9 +91,12 @@ final class CommitBacklog {
         return !isLeader && needsProbe();
     }
 
-    /** Whether a group with much older commands competes for the same links or disk. Its burst must end in time. */
+    /**
+     * Whether a group with much older commands competes for the same links or disk. Its burst must end in time. A group
+     * whose own commands are fast has its own turns on the links, so it would gain that burst little by yielding.
+     */
     private boolean yields(long waitedNanos) {
-        if (!pace.hasQueued()) {
+        if (!pace.hasQueued() || pace.limits().proven() > 0) {
             return false;
         }
         long now = clock.nanoTime();
