@@ -280,16 +280,18 @@ class OverloadTest {
     }
 
     @Test
-    void aLockHoldersSmallCommandPassesTheQueue() {
+    void aLockHoldersSmallCommandsPassTheQueue() {
         startWithSlow("link");
         callers.keepPending(400, 20, any -> nodes.get(0).propose(COMMAND));
         callers.pass(5);
 
         var release = callers.lockHolders.get(0).propose(SMALL);
+        var acquisition = callers.lockHolders.get(0).propose(SMALL);
         var plain = nodes.get(0).propose(SMALL);
         callers.pass(2);
 
         assertThat(release).isCompleted();
+        assertThat(acquisition).isCompleted();
         assertThat(plain).isNotDone();
     }
 

@@ -40,6 +40,9 @@ final class CommitBacklog {
     private record Batch(
             long key, long bytes, long addedAt, long sendNanos, long settledBefore, long bytesAhead, boolean isAlone) {}
 
+    /** When a follower has learned that the entries up to {@code index} are committed. */
+    private record Commit(long index, long at) {}
+
     final CommitPace pace;
 
     /** How often waiting commands look for room, at least. */
@@ -61,6 +64,7 @@ final class CommitBacklog {
 
     // Written under the lock of this object.
     private final Deque<Batch> batches = new ArrayDeque<>(0);
+    private final Deque<Commit> commits = new ArrayDeque<>(0);
     private volatile long bytes;
     private volatile boolean isLeader;
     private long lastSettledAddedAt;
@@ -225,20 +229,43 @@ final class CommitBacklog {
 
     void committed(long index) {
         if (isLeader) {
-            settleWhile(() -> batches.getFirst().key() <= index);
+            settleWhile(() -> batches.getFirst().key() <= index, clock.nanoTime());
+        } else if (bytes > 0) {
+            remember(index);
         }
     }
 
+    private synchronized void remember(long index) {
+        long now = clock.nanoTime();
+        commits.add(new Commit(index, now));
+        while (now - commits.getFirst().at() > timeoutNanos) {
+            commits.remove();
+        }
+    }
+
+    /**
+     * When the links and disks were done with a command that is answered now. The rest of its latency is that of the
+     * leader's state machine, whose backlog the leader limits for the callers of all nodes alike.
+     */
+    private synchronized long committedAt(long index) {
+        while (!commits.isEmpty() && commits.getFirst().index() < index) {
+            commits.remove();
+        }
+        return index == 0 || commits.isEmpty()
+                ? clock.nanoTime()
+                : commits.getFirst().at();
+    }
+
     /** Records the leader's answer to a forwarded request, and returns whether that has made room. */
-    boolean answered(long number) {
+    boolean answered(long number, long index) {
         boolean endsBatch = awaited.contains(number);
         if (endsBatch) {
-            settleWhile(() -> awaited.contains(number));
+            settleWhile(() -> awaited.contains(number), committedAt(index));
         }
         return endsBatch;
     }
 
-    private synchronized void settleWhile(BooleanSupplier isFirstSettled) {
+    private synchronized void settleWhile(BooleanSupplier isFirstSettled, long at) {
         Batch first = batches.peekFirst();
         Batch last = null;
         long size = 0;
@@ -253,13 +280,13 @@ final class CommitBacklog {
             return;
         }
         long now = clock.nanoTime();
-        long longest = now - first.addedAt();
+        long longest = at - first.addedAt();
         long gap = Math.min(longest, pipeline.quietNanos(now));
         long settled = pipeline.settled(size, now) - last.settledBefore();
         long own = last.bytesAhead() + last.bytes();
         pace.measure(
                 new CommitPace.Sample(
-                        now - last.addedAt(), longest, last.isAlone(), settled, own, last.sendNanos(), gap),
+                        Math.max(0, at - last.addedAt()), longest, last.isAlone(), settled, own, last.sendNanos(), gap),
                 pipeline.isRefusing(now),
                 now);
         lastSettledAddedAt = last.addedAt();

@@ -443,7 +443,7 @@ public final class PendingProposals {
 
     /** Completes a forwarded proposal with the leader's answer. */
     public void onResponse(Message.ProposalResponse response) {
-        if (commits.answered(response.request().number())) {
+        if (commits.answered(response.request().number(), response.index())) {
             shedder.advanceSoon();
         }
         apply.execute(lifecycle.guard(() -> decide(
