@@ -40,9 +40,7 @@ final class Backlog {
     private long paceNanos;
 
     private volatile long begunAt;
-    private volatile boolean hasRefused;
-    private boolean isOverloaded;
-    private long refusedAt;
+    private volatile long refusingUntil;
 
     /** A measurement over consecutive batches (turns). The slowest one is dropped as an outlier, such as a GC pause. */
     private static final class Sample {
@@ -70,25 +68,26 @@ final class Backlog {
         }
     }
 
-    private Backlog(long timeoutNanos, long burstNanos, long firstSampleNanos) {
+    private Backlog(long timeoutNanos, long burstNanos, long firstSampleNanos, long now) {
         this.burstNanos = burstNanos;
         this.overloadNanos = timeoutNanos / 10;
         this.firstSampleNanos = firstSampleNanos;
+        this.refusingUntil = now;
     }
 
     /** A backlog that measures for longer before it sets a limit, because a queued query can still be refused later. */
-    static Backlog ofQueries(Duration requestTimeout) {
+    static Backlog ofQueries(Duration requestTimeout, long now) {
         long nanos = requestTimeout.toNanos();
-        return new Backlog(nanos, nanos / 4 * 3, nanos / 5);
+        return new Backlog(nanos, nanos / 4 * 3, nanos / 5, now);
     }
 
     /**
      * A backlog that sets its limit early, because a command cannot be refused once it is in the log. Session renewals
      * queue behind commands, and with the default timeouts a client loses its locks if a renewal waits for 5.7 s.
      */
-    static Backlog ofCommands(Duration requestTimeout) {
+    static Backlog ofCommands(Duration requestTimeout, long now) {
         long nanos = requestTimeout.toNanos();
-        return new Backlog(nanos, nanos / 2, nanos / 20);
+        return new Backlog(nanos, nanos / 2, nanos / 20, now);
     }
 
     /** Whether one more request may enter the queue; if so, it is counted against the limit. From any thread. */
@@ -102,8 +101,13 @@ final class Backlog {
     }
 
     /** Records that a request was refused. From any thread. */
-    void refused() {
-        hasRefused = true;
+    void refused(long now) {
+        refusingUntil = now + 2 * overloadNanos;
+    }
+
+    /** Whether a request was refused recently, so that the lower limit applies. From any thread. */
+    boolean isRefusing(long now) {
+        return now - refusingUntil < 0;
     }
 
     /**
@@ -127,14 +131,8 @@ final class Backlog {
         if (isComplete) {
             paceNanos = turns.nanos / Math.max(1, turns.count);
         }
-        if (hasRefused) {
-            hasRefused = false;
-            isOverloaded = true;
-            refusedAt = now;
-        }
-        isOverloaded &= now - refusedAt < 2 * overloadNanos;
-        room.set(
-                paceNanos == 0 ? UNLIMITED : Math.max(0, fitting(isOverloaded ? overloadNanos : burstNanos) - waiting));
+        long allowed = isRefusing(now) ? overloadNanos : burstNanos;
+        room.set(paceNanos == 0 ? UNLIMITED : Math.max(0, fitting(allowed) - waiting));
     }
 
     /**
@@ -144,7 +142,6 @@ final class Backlog {
         if (sample != null) {
             sample = null;
             paceNanos = 0;
-            hasRefused = false;
             room.set(UNLIMITED);
         }
     }

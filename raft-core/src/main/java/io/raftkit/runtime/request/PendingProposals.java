@@ -290,6 +290,7 @@ public final class PendingProposals {
 
     /** Proposes commands that another server forwards because it takes this node for the leader. */
     public void onForwarded(NodeId from, Message.ForwardProposals message) {
+        boolean isAnyHeld = false;
         for (Proposal proposal : message.proposals()) {
             if (!proposal.id().origin().equals(from)) {
                 continue;
@@ -299,12 +300,13 @@ public final class PendingProposals {
             } else if (availability.isLeaderWithFullDisk()) {
                 decide(proposal.id(), Outcome.DISK_FULL, 0, Bytes.EMPTY, null);
             } else if (inbox.hasRoomFor(proposal)) {
-                shedder.offer(proposal);
+                isAnyHeld |= !shedder.offer(proposal);
             } else {
+                isAnyHeld = true;
                 decide(proposal.id(), Outcome.OVERLOADED, 0, Bytes.EMPTY, null);
             }
         }
-        if (shedder.isBusy() && !message.proposals().isEmpty()) { // the core still counts them as contact
+        if (isAnyHeld) { // the core still counts them as contact
             inbox.offer(new Input.Receive(from, new Message.ForwardProposals(List.of())));
         }
     }

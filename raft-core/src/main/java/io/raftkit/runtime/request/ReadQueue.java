@@ -85,14 +85,14 @@ public final class ReadQueue implements RiskSource {
         this.routingGuard = application.routingGuard();
         this.lifecycle = lifecycle;
         this.condition = condition;
-        this.backlog = Backlog.ofQueries(settings.config().requestTimeout());
+        this.backlog = Backlog.ofQueries(settings.config().requestTimeout(), loops.apply().nanoTime());
         this.pool = new QueryPool(settings, loops, lifecycle, this::noteProgress);
     }
 
     /** Refuses a new query if too many wait. From any thread. */
     void admit(Read read) {
         if (read.query != null && !backlog.admits() && !isStuck()) {
-            backlog.refused();
+            backlog.refused(apply.nanoTime());
             throw refusal();
         }
     }
@@ -190,7 +190,7 @@ public final class ReadQueue implements RiskSource {
         turnBegunAt = now;
         backlog.served(readsInTurn, waiting.size(), now - nanosInTurn, now);
         if (waiting.size() > backlog.longestBurst()) {
-            backlog.refused();
+            backlog.refused(now);
         }
         waiting.stream()
                 .skip(backlog.longestBurst())
