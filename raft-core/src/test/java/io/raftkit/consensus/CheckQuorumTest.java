@@ -124,6 +124,15 @@ class CheckQuorumTest {
     }
 
     @Test
+    void forwardedCommandsThatWaitOutsideTheLogKeepALeaderToo() {
+        TestCore leader = TestCore.of(3).start().leads();
+        for (int i = 0; i < 5; i++) {
+            leader.after(900).steps(new Input.ForwardsHeld(N2));
+        }
+        assertThat(leader.status().isLeader()).isTrue();
+    }
+
+    @Test
     void commandsOfAMinorityDoNotKeepALeader() {
         TestCore leader = TestCore.of(5).start().leads();
         leader.after(900);

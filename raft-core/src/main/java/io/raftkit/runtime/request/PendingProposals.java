@@ -306,8 +306,8 @@ public final class PendingProposals {
                 decide(proposal.id(), Outcome.OVERLOADED, 0, Bytes.EMPTY, null);
             }
         }
-        if (isAnyHeld) { // the core still counts them as contact
-            inbox.offer(new Input.Receive(from, new Message.ForwardProposals(List.of())));
+        if (isAnyHeld) {
+            inbox.offer(new Input.ForwardsHeld(from));
         }
     }
 
