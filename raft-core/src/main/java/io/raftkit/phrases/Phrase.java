@@ -41,6 +41,8 @@ public enum Phrase {
     NO_ADDRESS("does not know the HTTP address"),
     /** Begins the HTTP answer for an unfinished snapshot, even with status 200. */
     SNAPSHOT_UNDER_WAY("it is being written"),
+    /** In the refusal of a command: the links or disks are overloaded, not the state machine. Sessions read it. */
+    UNCOMMITTED("commands arrive faster than the links and disks commit them: send fewer"),
 
     /** In a risk of damage: a restart would lose the log. */
     FILES_DELETED(" was deleted or replaced while its log is open");

@@ -1,6 +1,7 @@
 package io.raftkit.session;
 
 import io.raftkit.error.OverloadedException;
+import io.raftkit.phrases.Phrase;
 import io.raftkit.spi.SessionLink;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +61,7 @@ final class SessionBacklog {
 
     /** Records that the leader has refused a command because of its backlog. */
     void refused(OverloadedException refusal) {
-        awaitsCommits = String.valueOf(refusal.getMessage()).contains(SessionRequest.UNCOMMITTED);
+        awaitsCommits = Phrase.UNCOMMITTED.isIn(String.valueOf(refusal.getMessage()));
         leaderRefusedAt = link.nanoTime();
     }
 

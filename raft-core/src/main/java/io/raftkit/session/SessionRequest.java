@@ -95,9 +95,6 @@ public sealed interface SessionRequest {
     /** Bytes that an {@link Apply} request adds to a command; a ticket adds 8 more. */
     int HEADER_BYTES = 1 + 3 * Long.BYTES;
 
-    /** The message of a refusal for slow links or disks. Sessions recognize it, so it must not change. */
-    String UNCOMMITTED = "commands arrive faster than the links and disks commit them: send fewer";
-
     byte OPEN = 1;
     byte APPLY = 2;
     byte KEEP_ALIVE = 3;

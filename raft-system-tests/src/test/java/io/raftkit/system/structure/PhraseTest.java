@@ -33,6 +33,7 @@ class PhraseTest {
                         "GROUP_NEEDED=on a host of groups",
                         "NO_ADDRESS=does not know the HTTP address",
                         "SNAPSHOT_UNDER_WAY=it is being written",
+                        "UNCOMMITTED=commands arrive faster than the links and disks commit them: send fewer",
                         "FILES_DELETED= was deleted or replaced while its log is open");
     }
 
