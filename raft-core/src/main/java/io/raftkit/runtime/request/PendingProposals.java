@@ -20,6 +20,7 @@ import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Proposal;
 import io.raftkit.model.RequestId;
+import io.raftkit.runtime.admission.ProposalLoadShedder;
 import io.raftkit.runtime.node.Availability;
 import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.Lifecycle;
@@ -138,7 +139,6 @@ public final class PendingProposals {
     private final Deque<Batch> accepted = new ArrayDeque<>();
 
     private final PendingRequests<Request> requests;
-    private final CommitBacklog commits;
     private final ProposalLoadShedder shedder;
     private final NodeSettings settings;
     private final Inbox inbox;
@@ -166,8 +166,7 @@ public final class PendingProposals {
         this.availability = availability;
         this.isOwnThread = loops.isOwnThread();
         this.requests = new PendingRequests<>(settings, loops);
-        this.commits = new CommitBacklog(settings, inbox, raft);
-        this.shedder = new ProposalLoadShedder(settings, apply, inbox, commits, availability, lifecycle, this::refuse);
+        this.shedder = new ProposalLoadShedder(settings, raft, apply, inbox, availability, lifecycle, this::refuse);
     }
 
     /** The reason is sent as the result of a forwarded proposal. */
@@ -175,9 +174,9 @@ public final class PendingProposals {
         decide(proposal.id(), Outcome.OVERLOADED, 0, Bytes.utf8(reason), null);
     }
 
-    /** The number of commands that the apply loop has refused for an overload. From any thread. */
-    public long shedCommands() {
-        return shedder.shedCommands();
+    /** Decides when proposals enter the core. */
+    public ProposalLoadShedder shedder() {
+        return shedder;
     }
 
     /** Records that the state machine has applied {@code count} entries from {@code begun} to {@code now}. */
@@ -325,19 +324,8 @@ public final class PendingProposals {
         accepted.addAll(later);
     }
 
-    /** Records entries that this node begins to write. On the raft loop. */
-    public void appended(List<LogEntry> entries) {
-        commits.appended(entries);
-    }
-
-    /** Records a new commit index. On the raft loop. */
-    public void committedUpTo(long index) {
-        commits.committed(index);
-    }
-
     public void rejected(Effect.Reject effect) {
-        commits.recount();
-        shedder.advanceSoon();
+        shedder.rejected();
         Outcome outcome = switch (effect.reason()) {
             case NOT_LEADER, TRANSFERRING -> Outcome.NOT_LEADER;
             case OVERLOADED -> Outcome.OVERLOADED;
@@ -429,13 +417,12 @@ public final class PendingProposals {
     /** Records proposals of this node's clients that are being forwarded to the leader. */
     public void forwarded(Message.ForwardProposals message) {
         requests.forwarded(message.proposals().stream().map(Proposal::id));
-        commits.forwarded(message.proposals());
+        shedder.forwarded(message.proposals());
     }
 
     /** Fails the proposals that were forwarded to the previous leader, which may never answer. */
     public void leaderChanged(boolean isLeader) {
-        commits.restart(isLeader, peers.members().size());
-        shedder.advanceSoon();
+        shedder.leaderChanged(isLeader, peers.members().size());
         List<RequestId> unanswered = requests.removeForwarded();
         if (!unanswered.isEmpty()) {
             apply.execute(lifecycle.guard(() -> unanswered.forEach(
@@ -445,9 +432,7 @@ public final class PendingProposals {
 
     /** Completes a forwarded proposal with the leader's answer. */
     public void onResponse(Message.ProposalResponse response) {
-        if (commits.answered(response.request().number(), response.index())) {
-            shedder.advanceSoon();
-        }
+        shedder.answered(response.request().number(), response.index());
         apply.execute(lifecycle.guard(() -> decide(
                 response.request(), response.outcome(), response.index(), response.result(), response.leader())));
     }
@@ -529,6 +514,6 @@ public final class PendingProposals {
                     "the command may or may not be committed: " + reason.getMessage(), reason.getCause());
         });
         removeUpTo(Long.MAX_VALUE);
-        commits.close();
+        shedder.close();
     }
 }

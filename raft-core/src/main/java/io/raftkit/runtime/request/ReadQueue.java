@@ -4,6 +4,7 @@ import io.raftkit.error.OverloadedException;
 import io.raftkit.machines.RoutingGuard;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Risk;
+import io.raftkit.runtime.admission.Backlog;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeSettings;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** When a node commits a state on disk, and how far it runs ahead of a commit. In virtual time. */
-class CommitPaceTest {
+class StateCommitTimingTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     private final VirtualCluster cluster = new VirtualCluster();

@@ -1,4 +1,4 @@
-package io.raftkit.runtime.request;
+package io.raftkit.runtime.admission;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -38,8 +38,8 @@ class ProposalLoadShedderRacesIT {
         private final ProposalLoadShedder gate = new ProposalLoadShedder(
                 LeaderInbox.SETTINGS,
                 apply,
+                apply,
                 node.inbox,
-                new CommitBacklog(LeaderInbox.SETTINGS, node.inbox, apply),
                 node.availability,
                 node.lifecycle,
                 (proposal, reason) -> refused.add(proposal));

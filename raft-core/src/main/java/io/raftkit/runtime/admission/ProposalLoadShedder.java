@@ -1,5 +1,6 @@
-package io.raftkit.runtime.request;
+package io.raftkit.runtime.admission;
 
+import io.raftkit.model.LogEntry;
 import io.raftkit.model.Proposal;
 import io.raftkit.phrases.Phrase;
 import io.raftkit.runtime.node.Availability;
@@ -18,7 +19,7 @@ import java.util.function.BiConsumer;
  * overload is real: all queued commands are refused, and for a while new commands without room are refused immediately
  * (ADR 0067). Thread-safe.
  */
-final class ProposalLoadShedder {
+public final class ProposalLoadShedder {
     private static final String UNAPPLIED =
             "the leader gets commands faster than its state machine applies them: send fewer";
 
@@ -56,16 +57,16 @@ final class ProposalLoadShedder {
     private long passedSince;
 
     /** {@code refuse} is called with the reason, by {@link #offer} or on the apply loop, without the lock. */
-    ProposalLoadShedder(
+    public ProposalLoadShedder(
             NodeSettings settings,
+            EventLoop raft,
             EventLoop apply,
             Inbox inbox,
-            CommitBacklog commits,
             Availability availability,
             Lifecycle lifecycle,
             BiConsumer<Proposal, String> refuse) {
         this.backlog = Backlog.ofCommands(settings.config().requestTimeout(), apply.nanoTime());
-        this.commits = commits;
+        this.commits = new CommitBacklog(settings, inbox, raft);
         this.timeoutNanos = settings.config().requestTimeout().toNanos();
         this.tickNanos = timeoutNanos / 20;
         this.apply = apply;
@@ -80,7 +81,7 @@ final class ProposalLoadShedder {
     }
 
     /** Admits, queues or refuses a proposal. Returns whether it was admitted at once. */
-    boolean offer(Proposal proposal) {
+    public boolean offer(Proposal proposal) {
         if ((!hasWaiting && takeRoom(proposal, 0)) || passes(proposal)) {
             inbox.offer(proposal);
             return true;
@@ -189,25 +190,61 @@ final class ProposalLoadShedder {
     }
 
     /** Calls {@link Backlog#served}, and then admits or refuses queued commands. On the apply loop. */
-    void served(int count, long left, long begun, long now) {
+    public void served(int count, long left, long begun, long now) {
         backlog.served(count, left, begun, now);
         if (hasWaiting) {
             advance();
         }
     }
 
-    /** Admits or refuses queued commands on the apply loop, after the {@link CommitBacklog} has shrunk. */
-    void advanceSoon() {
+    /** Records entries that this node begins to write. On the raft loop. */
+    public void appended(List<LogEntry> entries) {
+        commits.appended(entries);
+    }
+
+    /** Records a new commit index. On the raft loop. */
+    public void committed(long index) {
+        commits.committed(index);
+    }
+
+    public void forwarded(List<Proposal> proposals) {
+        commits.forwarded(proposals);
+    }
+
+    /** Records the leader's answer to a forwarded request; {@code index} is 0 unless it was applied. */
+    public void answered(long number, long index) {
+        if (commits.answered(number, index)) {
+            advanceSoon();
+        }
+    }
+
+    /** Records that the core has rejected admitted proposals. */
+    public void rejected() {
+        commits.recount();
+        advanceSoon();
+    }
+
+    public void leaderChanged(boolean isLeader, int followers) {
+        commits.restart(isLeader, followers);
+        advanceSoon();
+    }
+
+    public void close() {
+        commits.close();
+    }
+
+    private void advanceSoon() {
         if (hasWaiting) {
             apply.execute(advance);
         }
     }
 
-    synchronized boolean hasRequestOf(long session) {
+    public synchronized boolean hasRequestOf(long session) {
         return waiting.hasRequestOf(session);
     }
 
-    long shedCommands() {
+    /** The number of commands that the apply loop has refused for an overload. */
+    public long shedCommands() {
         return shed.get();
     }
 

@@ -1,4 +1,4 @@
-package io.raftkit.runtime.request;
+package io.raftkit.runtime.admission;
 
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Proposal;

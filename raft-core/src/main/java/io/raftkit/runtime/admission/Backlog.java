@@ -1,4 +1,4 @@
-package io.raftkit.runtime.request;
+package io.raftkit.runtime.admission;
 
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Used on the apply loop, unless a method says otherwise.
  */
-final class Backlog {
+public final class Backlog {
     private static final long UNLIMITED = Long.MAX_VALUE;
 
     /**
@@ -76,7 +76,7 @@ final class Backlog {
     }
 
     /** A backlog that measures for longer before it sets a limit, because a queued query can still be refused later. */
-    static Backlog ofQueries(Duration requestTimeout, long now) {
+    public static Backlog ofQueries(Duration requestTimeout, long now) {
         long nanos = requestTimeout.toNanos();
         return new Backlog(nanos, nanos / 4 * 3, nanos / 5, now);
     }
@@ -91,7 +91,7 @@ final class Backlog {
     }
 
     /** Whether one more request may enter the queue; if so, it is counted against the limit. From any thread. */
-    boolean admits() {
+    public boolean admits() {
         return room.get() == UNLIMITED || room.getAndUpdate(left -> left == UNLIMITED ? left : left - 1) > 0;
     }
 
@@ -101,7 +101,7 @@ final class Backlog {
     }
 
     /** Records that a request was refused. From any thread. */
-    void refused(long now) {
+    public void refused(long now) {
         refusingUntil = now + 2 * overloadNanos;
     }
 
@@ -114,7 +114,7 @@ final class Backlog {
      * Records that a batch of {@code count} requests was served from {@code begun} to {@code now}, with {@code waiting}
      * requests left in the queue, and updates the limit.
      */
-    void served(int count, long waiting, long begun, long now) {
+    public void served(int count, long waiting, long begun, long now) {
         if (waiting <= 0 || (sample == null && now - begun < MIN_TURN_NANOS)) {
             ended();
             return;
@@ -138,7 +138,7 @@ final class Backlog {
     /**
      * Records that the queue is empty. The next requests may be of another kind, so the time per request is forgotten.
      */
-    void ended() {
+    public void ended() {
         if (sample != null) {
             sample = null;
             paceNanos = 0;
@@ -150,7 +150,7 @@ final class Backlog {
      * The number of waiting requests that can be served within {@link #burstNanos}; unlimited until the time per
      * request is known.
      */
-    long longestBurst() {
+    public long longestBurst() {
         return paceNanos == 0 ? UNLIMITED : fitting(burstNanos);
     }
 

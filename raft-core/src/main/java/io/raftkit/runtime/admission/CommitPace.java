@@ -1,4 +1,4 @@
-package io.raftkit.runtime.request;
+package io.raftkit.runtime.admission;
 
 import java.time.Duration;
 
