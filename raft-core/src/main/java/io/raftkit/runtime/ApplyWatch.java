@@ -42,7 +42,8 @@ final class ApplyWatch {
      */
     private long progress() {
         isBusy = isInTimelyQuery();
-        long commands = node.applier().lastApplied() + node.proposals().shedder().shedCommands();
+        long commands =
+                node.applier().lastApplied() + node.proposals().shedder().shedCommands();
         return 2 * (commands + reads.begunReads()) + (isBusy ? 1 : 0);
     }
 

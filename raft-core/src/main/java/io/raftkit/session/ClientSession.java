@@ -417,7 +417,7 @@ public final class ClientSession {
     }
 
     private long promptNanos() {
-        return link.requestTimeout().toNanos() / 4;
+        return SessionTime.PROMPT_ANSWER.of(link.requestTimeout());
     }
 
     /**

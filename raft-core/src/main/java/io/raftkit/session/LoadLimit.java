@@ -21,8 +21,7 @@ final class LoadLimit {
     private int answersBefore;
 
     LoadLimit(Duration requestTimeout, long now) {
-        // The limit grows only if a round trip is shorter than the period.
-        this.periodNanos = Math.min(LONGEST_PERIOD.toNanos(), requestTimeout.toNanos() / 2);
+        this.periodNanos = Math.min(LONGEST_PERIOD.toNanos(), SessionTime.LOAD_PERIOD.of(requestTimeout));
         this.periodBegunAt = now;
     }
 

@@ -3,6 +3,7 @@ package io.raftkit.session;
 import io.raftkit.error.OverloadedException;
 import io.raftkit.phrases.Phrase;
 import io.raftkit.spi.SessionLink;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A command is accepted while the pending ones, at the measured rate of answers, take no longer than its caller will
  * wait. Behind a slow state machine, an unbounded producer must not queue minutes of work either, so the limit there is
- * at most 1.5 times {@code requestTimeout}; the extra half allows for errors of the measurement. After a refusal, only
- * commands that can wait longer are accepted, until the producer pauses.
+ * at most {@link SessionTime#LONGEST_BACKLOG}. After a refusal, only commands that can wait longer are accepted, until
+ * the producer pauses.
  *
  * <p>Not thread-safe: the lock of its {@link ClientSession} guards it.
  */
@@ -76,19 +77,20 @@ final class SessionBacklog {
             return true;
         }
         long now = link.nanoTime();
-        long timeout = link.requestTimeout().toNanos();
+        Duration timeout = link.requestTimeout();
         long measured = now - previous.begunAt;
+        boolean isMeasured = measured >= SessionTime.SAMPLE.of(timeout);
         long nanosPerCommand = measured / (window.oldest() - previous.firstSequence + 1);
         if (!window.isAtSendLimit()) { // one of many sessions, whose share is less than the smallest send window
-            long allowed = Math.max(maxWaitNanos / 4, maxWaitNanos - timeout / 4 * 3); // short, for a quick recovery
-            boolean hasEnded = now - leaderRefusedAt >= timeout;
-            return hasEnded || measured < timeout / 10 || nanosPerCommand <= allowed / window.size();
+            long allowed = Math.max(maxWaitNanos / 4, maxWaitNanos - SessionTime.NODE_QUEUE.of(timeout));
+            boolean hasEnded = now - leaderRefusedAt >= timeout.toNanos();
+            return hasEnded || !isMeasured || nanosPerCommand <= allowed / window.size();
         }
-        long wait = awaitsCommits ? maxWaitNanos : Math.min(maxWaitNanos, timeout + timeout / 2);
-        if (now - refusedAt >= timeout / 5) {
+        long wait = awaitsCommits ? maxWaitNanos : Math.min(maxWaitNanos, SessionTime.LONGEST_BACKLOG.of(timeout));
+        if (now - refusedAt >= SessionTime.PAUSE.of(timeout)) {
             refusedWaitNanos = 0;
         }
-        if (measured >= timeout / 10 && nanosPerCommand > wait / window.size()) {
+        if (isMeasured && nanosPerCommand > wait / window.size()) {
             refusedWaitNanos = Math.max(refusedWaitNanos, wait);
         }
         boolean isAccepted = wait > refusedWaitNanos;

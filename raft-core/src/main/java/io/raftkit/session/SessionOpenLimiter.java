@@ -62,7 +62,7 @@ public final class SessionOpenLimiter {
     }
 
     private long maxWaitNanos() {
-        return link.requestTimeout().toNanos() / (isOverloaded ? 10 : 2);
+        return (isOverloaded ? SessionTime.OPENING_IN_OVERLOAD : SessionTime.OPENING).of(link.requestTimeout());
     }
 
     private void begin(Waiting opening) {

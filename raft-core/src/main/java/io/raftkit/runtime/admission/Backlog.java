@@ -1,6 +1,5 @@
 package io.raftkit.runtime.admission;
 
-import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +25,8 @@ public final class Backlog {
     /** The minimum capacity, in requests, so that the queue does not run empty between two batches. */
     private static final int MIN_WAITING = 4;
 
+    private final long timeoutNanos;
     private final long burstNanos;
-    private final long overloadNanos;
     private final long firstSampleNanos;
 
     /** How many more requests may enter until the next batch has been served. */
@@ -68,26 +67,19 @@ public final class Backlog {
         }
     }
 
-    private Backlog(long timeoutNanos, long burstNanos, long firstSampleNanos, long now) {
-        this.burstNanos = burstNanos;
-        this.overloadNanos = timeoutNanos / 10;
-        this.firstSampleNanos = firstSampleNanos;
+    private Backlog(long timeoutNanos, AdmissionTime burst, AdmissionTime firstSample, long now) {
+        this.timeoutNanos = timeoutNanos;
+        this.burstNanos = burst.of(timeoutNanos);
+        this.firstSampleNanos = firstSample.of(timeoutNanos);
         this.refusingUntil = now;
     }
 
-    /** A backlog that measures for longer before it sets a limit, because a queued query can still be refused later. */
-    public static Backlog ofQueries(Duration requestTimeout, long now) {
-        long nanos = requestTimeout.toNanos();
-        return new Backlog(nanos, nanos / 4 * 3, nanos / 5, now);
+    public static Backlog ofQueries(long timeoutNanos, long now) {
+        return new Backlog(timeoutNanos, AdmissionTime.QUERY_BURST, AdmissionTime.QUERY_SAMPLE, now);
     }
 
-    /**
-     * A backlog that sets its limit early, because a command cannot be refused once it is in the log. Session renewals
-     * queue behind commands, and with the default timeouts a client loses its locks if a renewal waits for 5.7 s.
-     */
-    static Backlog ofCommands(Duration requestTimeout, long now) {
-        long nanos = requestTimeout.toNanos();
-        return new Backlog(nanos, nanos / 2, nanos / 20, now);
+    static Backlog ofCommands(long timeoutNanos, long now) {
+        return new Backlog(timeoutNanos, AdmissionTime.COMMAND_BURST, AdmissionTime.COMMAND_SAMPLE, now);
     }
 
     /** Whether one more request may enter the queue; if so, it is counted against the limit. From any thread. */
@@ -102,7 +94,7 @@ public final class Backlog {
 
     /** Records that a request was refused. From any thread. */
     public void refused(long now) {
-        refusingUntil = now + 2 * overloadNanos;
+        refusingUntil = now + AdmissionTime.REFUSING.of(timeoutNanos);
     }
 
     /** Whether a request was refused recently, so that the lower limit applies. From any thread. */
@@ -125,13 +117,13 @@ public final class Backlog {
         }
         Sample turns = sample;
         turns.add(count, now);
-        boolean isComplete =
-                turns.turns >= MIN_TURNS && turns.nanos >= (paceNanos == 0 ? firstSampleNanos : overloadNanos / 2);
+        long sampleNanos = paceNanos == 0 ? firstSampleNanos : AdmissionTime.TICK.of(timeoutNanos);
+        boolean isComplete = turns.turns >= MIN_TURNS && turns.nanos >= sampleNanos;
         sample = isComplete ? new Sample(now) : turns;
         if (isComplete) {
             paceNanos = turns.nanos / Math.max(1, turns.count);
         }
-        long allowed = isRefusing(now) ? overloadNanos : burstNanos;
+        long allowed = isRefusing(now) ? AdmissionTime.SHORT_BACKLOG.of(timeoutNanos) : burstNanos;
         room.set(paceNanos == 0 ? UNLIMITED : Math.max(0, fitting(allowed) - waiting));
     }
 

@@ -71,9 +71,9 @@ final class CommitBacklog {
     private boolean isExpiryScheduled;
 
     CommitBacklog(NodeSettings settings, Inbox inbox, EventLoop clock) {
-        this.pace = new CommitPace(settings.config().requestTimeout(), clock.nanoTime());
         this.timeoutNanos = settings.config().requestTimeout().toNanos();
-        this.pollNanos = Math.min(MAX_POLL_NANOS, timeoutNanos / 20);
+        this.pace = new CommitPace(timeoutNanos, clock.nanoTime());
+        this.pollNanos = Math.min(MAX_POLL_NANOS, AdmissionTime.TICK.of(timeoutNanos));
         this.isOnHost = settings.limits().isShared();
         this.inbox = inbox;
         this.clock = clock;
@@ -104,7 +104,8 @@ final class CommitBacklog {
             return false;
         }
         long now = clock.nanoTime();
-        return pace.isSaturated(now) && pipeline.longestWait(now) - waitedNanos > timeoutNanos / 5;
+        return pace.isSaturated(now)
+                && pipeline.longestWait(now) - waitedNanos > AdmissionTime.GROUP_LEAD.of(timeoutNanos);
     }
 
     /** Whether a command that passes the waiting ones may enter the inbox. */
@@ -119,7 +120,7 @@ final class CommitBacklog {
      */
     void refused(long now) {
         if (pace.hasQueued()) { // otherwise the commands were lost or have stalled, which shows no overload
-            pipeline.refusingUntil(now + timeoutNanos / 10);
+            pipeline.refusingUntil(now + AdmissionTime.SHORT_BACKLOG.of(timeoutNanos));
         }
     }
 
@@ -293,7 +294,7 @@ final class CommitBacklog {
         bytes -= size;
         recount();
         if (isRefusing(now) && pipeline.bytes() > pace.limits().host() / 2) {
-            pipeline.refusingUntil(now + timeoutNanos / 20); // the least time that half of a full backlog takes
+            pipeline.refusingUntil(now + AdmissionTime.SHORT_BACKLOG.of(timeoutNanos) / 2);
         }
     }
 

@@ -1,13 +1,10 @@
 package io.raftkit.runtime.admission;
 
-import java.time.Duration;
-
 /**
  * Decides from the latency of commands how many bytes may be on the way to a commit (ADR 0067).
  *
  * <p>The limit is what the measured rate delivers in the {@linkplain #allowedNanos allowed time}. So it grows while
- * commands take less than that time, and shrinks while they take more. Times in comments are those of the default
- * {@code requestTimeout}.
+ * commands take less than that time, and shrinks while they take more.
  *
  * <p>The lock of its {@link CommitBacklog} guards {@link #restart} and {@link #measure}; the rest is thread-safe.
  */
@@ -71,8 +68,8 @@ final class CommitPace {
     /** Until when commands count as queuing for the links or disks. */
     private volatile long saturatedUntil;
 
-    CommitPace(Duration requestTimeout, long now) {
-        this.timeoutNanos = requestTimeout.toNanos();
+    CommitPace(long timeoutNanos, long now) {
+        this.timeoutNanos = timeoutNanos;
         this.saturatedUntil = now;
         this.throttledUntil = now;
         this.measuredAt = now;
@@ -112,15 +109,15 @@ final class CommitPace {
      */
     void full(long now) {
         if (isSaturated(now)) {
-            saturatedUntil = now + 3 * timeoutNanos / 10;
+            saturatedUntil = now + AdmissionTime.SATURATION.of(timeoutNanos);
         }
     }
 
     void measure(Sample sample, boolean isRefusing, long now) {
         long latency = sample.latency();
-        long queuedNanos = 3 * unloadedNanos() + timeoutNanos / 100;
+        long queuedNanos = 3 * unloadedNanos() + AdmissionTime.QUEUING.of(timeoutNanos);
         if (!sample.isAlone() && sample.longestLatency() > queuedNanos) {
-            saturatedUntil = now + 3 * timeoutNanos / 10;
+            saturatedUntil = now + AdmissionTime.SATURATION.of(timeoutNanos);
         }
         boolean isSaturated = isSaturated(now);
         baseNanos = sample.isAlone() ? latency : Math.min(baseNanos, latency);
@@ -149,7 +146,7 @@ final class CommitPace {
 
     /** Whether the sample only shows a stall again that has ended. Its commands are settled in many steps. */
     private boolean repeatsStall(Sample sample, long now) {
-        boolean endsStall = Math.min(sample.longestLatency(), now - measuredAt) > 3 * timeoutNanos / 10;
+        boolean endsStall = Math.min(sample.longestLatency(), now - measuredAt) > AdmissionTime.STALL.of(timeoutNanos);
         measuredAt = now;
         stallEndedAt = endsStall ? now : stallEndedAt;
         return !endsStall && sample.latency() > now - stallEndedAt;
@@ -161,9 +158,9 @@ final class CommitPace {
      * after 30 s if the node refuses commands.
      */
     private long nextSyncNanos(long gap, boolean isRefusing, long now) {
-        boolean isTooLong = gap > 3 * timeoutNanos / 20;
+        boolean isTooLong = gap > AdmissionTime.LONGEST_SYNC.of(timeoutNanos);
         if (isTooLong && isRefusing) {
-            throttledUntil = now + 3 * timeoutNanos;
+            throttledUntil = now + AdmissionTime.THROTTLED.of(timeoutNanos);
         }
         if (isTooLong || (isRefusing && now - throttledUntil < 0)) {
             return 0;
@@ -175,13 +172,10 @@ final class CommitPace {
         return Math.max(baseNanos, syncNanos);
     }
 
-    /**
-     * How long commands may take: 1 s at the leader. A forwarded command takes twice that, because its answer queues on
-     * the same link as its entry, so a follower allows 3 s. Latency alone is no overload, so slow syncs and long links
-     * get more.
-     */
+    /** How long commands may take. Latency alone is no overload, so slow syncs and long links get more. */
     private long allowedNanos() {
-        return Math.max((isLeader ? 1 : 3) * timeoutNanos / 10, 3 * unloadedNanos());
+        AdmissionTime least = isLeader ? AdmissionTime.SHORT_BACKLOG : AdmissionTime.FORWARDED_BACKLOG;
+        return Math.max(least.of(timeoutNanos), 3 * unloadedNanos());
     }
 
     /** Forgets the rate, because the leader has changed. */

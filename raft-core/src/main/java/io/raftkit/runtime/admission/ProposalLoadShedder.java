@@ -29,10 +29,7 @@ public final class ProposalLoadShedder {
     private final Backlog backlog;
     private final CommitBacklog commits;
     private final long timeoutNanos;
-
-    /** The unit of all short waits: 0.5 s with the defaults. */
     private final long tickNanos;
-
     private final EventLoop apply;
     private final Inbox inbox;
     private final Availability availability;
@@ -65,10 +62,10 @@ public final class ProposalLoadShedder {
             Availability availability,
             Lifecycle lifecycle,
             BiConsumer<Proposal, String> refuse) {
-        this.backlog = Backlog.ofCommands(settings.config().requestTimeout(), apply.nanoTime());
-        this.commits = new CommitBacklog(settings, inbox, raft);
         this.timeoutNanos = settings.config().requestTimeout().toNanos();
-        this.tickNanos = timeoutNanos / 20;
+        this.tickNanos = AdmissionTime.TICK.of(timeoutNanos);
+        this.backlog = Backlog.ofCommands(timeoutNanos, apply.nanoTime());
+        this.commits = new CommitBacklog(settings, inbox, raft);
         this.apply = apply;
         this.inbox = inbox;
         this.availability = availability;

@@ -28,10 +28,6 @@ final class ProposalQueue {
 
     private final NodeId self;
     private final long maxBytes;
-
-    /**
-     * By how much a proposal may be younger than one that it overtakes. Without a limit, a burst would end too late.
-     */
     private final long maxLeadNanos;
 
     /** The forwarded proposals. {@link PendingRequests} counts those of this node's clients. */
@@ -40,7 +36,8 @@ final class ProposalQueue {
     ProposalQueue(NodeSettings settings) {
         this.self = settings.self();
         this.maxBytes = settings.config().maxPendingBytes();
-        this.maxLeadNanos = settings.config().requestTimeout().toNanos() / 10 * 3;
+        this.maxLeadNanos =
+                AdmissionTime.SERVER_LEAD.of(settings.config().requestTimeout().toNanos());
         this.forwardedBytes = settings.limits().forRequests();
     }
 

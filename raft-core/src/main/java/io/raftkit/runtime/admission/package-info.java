@@ -14,7 +14,7 @@
  * <pre>
  *    0 s   Commands take longer and longer. The pace is saturated, and the limit falls from 2 MiB to 1.25 MB.
  *    1 s   The limit is reached, so commands take 1 s in the log. Further ones wait in the queue.
- *   18 s   The oldest has waited 9 s, and would time out in the log. All 900 queued commands are refused.
+ *   19 s   The oldest has waited 9 s, and would time out in the log. All 900 queued commands are refused.
  *          From now on, a command without room is refused at once: 50 a second succeed, each in 1 s.
  *   30 s   The load falls. The refusals end within a second, and the saturation 3 s after the last slow command.
  * </pre>

@@ -86,7 +86,7 @@ public final class ReadQueue implements RiskSource {
         this.routingGuard = application.routingGuard();
         this.lifecycle = lifecycle;
         this.condition = condition;
-        this.backlog = Backlog.ofQueries(settings.config().requestTimeout(), loops.apply().nanoTime());
+        this.backlog = Backlog.ofQueries(settings.config().requestTimeout().toNanos(), apply.nanoTime());
         this.pool = new QueryPool(settings, loops, lifecycle, this::noteProgress);
     }
 
