@@ -304,7 +304,7 @@ public final class ClientSession {
         if (end != null) {
             return end.get();
         }
-        if (!window.hasRoomFor(command, link.maxPendingBytes()) || !backlog.admits(maxWaitNanos)) {
+        if (!window.hasRoomFor(command, link.maxPendingBytes()) || !backlog.tryAdmit(maxWaitNanos)) {
             return new OverloadedException(
                     window.size() + " commands of this session are pending: proposeWhenRoom waits for room");
         }

@@ -71,8 +71,8 @@ final class SessionBacklog {
         return awaitsCommits && window.isOverloaded;
     }
 
-    /** Whether a new command is accepted. If not, the refusal is recorded. */
-    boolean admits(long maxWaitNanos) {
+    /** Returns whether a new command is accepted. If not, records the refusal. */
+    boolean tryAdmit(long maxWaitNanos) {
         if (previous == null || !(window.isAtSendLimit() || awaitsCommits())) {
             return true;
         }

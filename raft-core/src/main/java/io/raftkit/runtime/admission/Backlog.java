@@ -82,8 +82,8 @@ public final class Backlog {
         return new Backlog(timeoutNanos, AdmissionTime.COMMAND_BURST, AdmissionTime.COMMAND_SAMPLE, now);
     }
 
-    /** Whether one more request may enter the queue; if so, it is counted against the limit. From any thread. */
-    public boolean admits() {
+    /** Counts one more request against the limit, and returns whether it may enter the queue. From any thread. */
+    public boolean tryAdmit() {
         return room.get() == UNLIMITED || room.getAndUpdate(left -> left == UNLIMITED ? left : left - 1) > 0;
     }
 

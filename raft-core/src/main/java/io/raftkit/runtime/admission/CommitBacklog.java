@@ -66,7 +66,6 @@ final class CommitBacklog {
     private final Deque<Batch> batches = new ArrayDeque<>(0);
     private final Deque<Commit> commits = new ArrayDeque<>(0);
     private volatile long bytes;
-    private volatile boolean isLeader;
     private long lastSettledAddedAt;
     private boolean isExpiryScheduled;
 
@@ -80,8 +79,14 @@ final class CommitBacklog {
         this.pipeline = settings.limits().pipeline();
     }
 
-    /** Whether one more command may enter the inbox, while the oldest one has waited for so long. */
-    boolean hasRoom(long waitedNanos) {
+    /**
+     * Returns whether one more command may enter the inbox, while the oldest one has waited for so long. If there is no
+     * room, tells the pace and the other groups of the host.
+     */
+    boolean tryAdmit(long waitedNanos) {
+        if (bytes() - counted.get() >= Budget.SHARE) {
+            recount();
+        }
         if (isWithin(pace.limits()) && !(isOnHost && yields(waitedNanos))) {
             return true;
         }
@@ -92,7 +97,7 @@ final class CommitBacklog {
         if (isOnHost) {
             pipeline.waiting(waitedNanos, now, pollNanos);
         }
-        return !isLeader && needsProbe();
+        return !pace.isLeader() && needsProbe();
     }
 
     /**
@@ -104,7 +109,7 @@ final class CommitBacklog {
             return false;
         }
         long now = clock.nanoTime();
-        return pace.isSaturated(now)
+        return pace.state(now) != CommitPace.State.LIGHT
                 && pipeline.longestWait(now) - waitedNanos > AdmissionTime.GROUP_LEAD.of(timeoutNanos);
     }
 
@@ -140,17 +145,14 @@ final class CommitBacklog {
      * their measurements expire.
      */
     private boolean isWithin(CommitPace.Limits limits) {
-        long own = bytes + inbox.proposalBytes();
-        if (own - counted.get() >= Budget.SHARE) {
-            count(own);
-        }
+        long own = bytes();
         long all = pipeline.bytes() - counted.get() + own;
         long limit = limits.host();
         if (own < limits.proven() || (own <= limits.group() && all <= limit)) {
             return true;
         }
         return own <= limit / Math.max(1, pipeline.busyGroups())
-                && (all <= limit + limit / 2 || !pace.isTooSlow(clock.nanoTime()));
+                && (all <= limit + limit / 2 || pace.state(clock.nanoTime()) != CommitPace.State.TOO_SLOW);
     }
 
     /**
@@ -168,7 +170,7 @@ final class CommitBacklog {
     }
 
     void appended(List<LogEntry> entries) {
-        if (!isLeader) {
+        if (!pace.isLeader()) {
             return;
         }
         long now = clock.nanoTime();
@@ -207,7 +209,7 @@ final class CommitBacklog {
         boolean isAlone = isSingle && batches.isEmpty() && pipeline.bytes() == counted.get();
         batches.add(new Batch(key, size, now, now - lastSettledAddedAt, pipeline.settledBytes(), bytes, isAlone));
         bytes += size;
-        if (!isLeader && !isExpiryScheduled) {
+        if (!pace.isLeader() && !isExpiryScheduled) {
             isExpiryScheduled = true;
             clock.schedule(timeoutNanos, this::expire);
         }
@@ -216,20 +218,22 @@ final class CommitBacklog {
     /** Stops counting forwarded commands that have timed out. No later answer may come to show that they were lost. */
     private synchronized void expire() {
         long now = clock.nanoTime();
-        while (!isLeader && !batches.isEmpty() && now - batches.getFirst().addedAt() >= timeoutNanos) {
+        while (!pace.isLeader()
+                && !batches.isEmpty()
+                && now - batches.getFirst().addedAt() >= timeoutNanos) {
             Batch lost = batches.remove();
             awaited.remove(lost.key());
             bytes -= lost.bytes();
         }
         recount();
-        isExpiryScheduled = !isLeader && !batches.isEmpty();
+        isExpiryScheduled = !pace.isLeader() && !batches.isEmpty();
         if (isExpiryScheduled) {
             clock.schedule(batches.getFirst().addedAt() + timeoutNanos - now, this::expire);
         }
     }
 
     void committed(long index) {
-        if (isLeader) {
+        if (pace.isLeader()) {
             settleWhile(() -> batches.getFirst().key() <= index, clock.nanoTime());
         } else if (bytes > 0) {
             remember(index);
@@ -273,7 +277,7 @@ final class CommitBacklog {
         while (!batches.isEmpty() && isFirstSettled.getAsBoolean()) {
             last = batches.remove();
             size += last.bytes();
-            if (!isLeader) {
+            if (!pace.isLeader()) {
                 awaited.remove(last.key());
             }
         }
@@ -293,27 +297,28 @@ final class CommitBacklog {
         lastSettledAddedAt = last.addedAt();
         bytes -= size;
         recount();
-        if (isRefusing(now) && pipeline.bytes() > pace.limits().host() / 2) {
+        if (isRefusing(now) && pipeline.bytes() > pace.limits().host() / 2) { // the links or disks stay busy
             pipeline.refusingUntil(now + AdmissionTime.SHORT_BACKLOG.of(timeoutNanos) / 2);
         }
     }
 
     /** Forgets the backlog, because the leader has changed. */
-    synchronized void restart(boolean isLeaderNow, int followers) {
-        isLeader = isLeaderNow;
+    synchronized void restart(boolean isLeader, int followers) {
         batches.clear();
         awaited.clear();
         bytes = 0;
-        pace.restart(isLeaderNow, followers, clock.nanoTime());
+        pace.restart(isLeader, followers, clock.nanoTime());
         recount();
+    }
+
+    /** The bytes of this group that are admitted, and not settled. */
+    long bytes() {
+        return bytes + inbox.proposalBytes();
     }
 
     /** Tells the other groups of the host how many bytes this one has on the way. */
     void recount() {
-        count(bytes + inbox.proposalBytes());
-    }
-
-    private void count(long own) {
+        long own = bytes();
         pipeline.changed(counted.getAndSet(own), own);
         if (isClosed) {
             pipeline.changed(counted.getAndSet(0), 0);
@@ -322,6 +327,6 @@ final class CommitBacklog {
 
     void close() {
         isClosed = true;
-        count(0);
+        recount();
     }
 }

@@ -15,6 +15,16 @@ final class CommitPace {
     /** Only prevents an overflow. */
     private static final double MAX_GAIN = 1e6;
 
+    /** Only a slow command leaves {@code LIGHT}, and a light load always leads back to it. */
+    enum State {
+        /** No command has queued for the links or disks for 3 s. The limit is at least the guess. */
+        LIGHT,
+        /** Commands have queued. One that has queued sets the limit; any other can only raise it. */
+        SATURATED,
+        /** Saturated, and the last two commands took longer than is allowed. The next faster one ends this. */
+        TOO_SLOW
+    }
+
     /**
      * What a commit, or an answer of the leader, shows.
      *
@@ -39,7 +49,7 @@ final class CommitPace {
     record Limits(long host, long group, long proven) {}
 
     private final long timeoutNanos;
-    private boolean isLeader;
+    private volatile boolean isLeader;
     private long guessBytes = GUESS_BYTES;
 
     /** The latency without a backlog: the lowest since a command was alone. */
@@ -64,8 +74,6 @@ final class CommitPace {
     private volatile long lastingLatency;
 
     private volatile boolean exceedsAllowed;
-
-    /** Until when commands count as queuing for the links or disks. */
     private volatile long saturatedUntil;
 
     CommitPace(long timeoutNanos, long now) {
@@ -80,6 +88,10 @@ final class CommitPace {
         return limits;
     }
 
+    boolean isLeader() {
+        return isLeader;
+    }
+
     long lastLatency() {
         return lastLatency;
     }
@@ -89,9 +101,8 @@ final class CommitPace {
         return Math.min(lastingLatency, (long) (bytesAhead / rate));
     }
 
-    /** Whether the last two measurements are recent, and show more latency than is allowed. */
-    boolean isTooSlow(long now) {
-        return exceedsAllowed && isSaturated(now);
+    State state(long now) {
+        return now - saturatedUntil >= 0 ? State.LIGHT : exceedsAllowed ? State.TOO_SLOW : State.SATURATED;
     }
 
     /** Whether commands queued at the last measurement. */
@@ -99,16 +110,12 @@ final class CommitPace {
         return lastingLatency > 0;
     }
 
-    boolean isSaturated(long now) {
-        return now - saturatedUntil < 0;
-    }
-
     /**
      * Records that a command has found no room. The limit then keeps the latency low, which hides the saturation. That
      * ends under a light load, because fast commands that fill the limit raise it, and no fast command lowers it.
      */
     void full(long now) {
-        if (isSaturated(now)) {
+        if (state(now) != State.LIGHT) {
             saturatedUntil = now + AdmissionTime.SATURATION.of(timeoutNanos);
         }
     }
@@ -119,10 +126,13 @@ final class CommitPace {
         if (!sample.isAlone() && sample.longestLatency() > queuedNanos) {
             saturatedUntil = now + AdmissionTime.SATURATION.of(timeoutNanos);
         }
-        boolean isSaturated = isSaturated(now);
+        boolean isSaturated = state(now) != State.LIGHT;
         baseNanos = sample.isAlone() ? latency : Math.min(baseNanos, latency);
-        syncNanos = Math.min(latency, nextSyncNanos(sample.gap(), isRefusing, now));
-        if (!repeatsStall(sample, now)) {
+        measureSync(sample, isRefusing, now);
+        boolean endsStall = Math.min(sample.longestLatency(), now - measuredAt) > AdmissionTime.STALL.of(timeoutNanos);
+        measuredAt = now;
+        stallEndedAt = endsStall ? now : stallEndedAt;
+        if (endsStall || latency <= now - stallEndedAt) { // the commands of one stall are settled in many steps
             lastingLatency = isSaturated ? Math.min(latency, lastLatency) : 0;
         }
         exceedsAllowed = lastingLatency > allowedNanos();
@@ -132,8 +142,9 @@ final class CommitPace {
         double nanos = 1.0 + (isSaturated ? Math.max(latency, sample.sendNanos()) : latency);
         rate = sample.bytes() / nanos;
         double gain = Math.min(MAX_GAIN, allowedNanos() / nanos);
-        Limits least = limits; // a command that has not queued shows only the rate of the clients
-        if (!isSaturated || !(isLeader || isRefusing)) { // the leader sees a forwarded burst early, and gives it turns
+        // A follower is generous until it refuses, so that a burst waits at the leader, which serves the oldest first.
+        Limits least = limits;
+        if (!isSaturated || !(isLeader || isRefusing)) {
             least = new Limits(guessBytes, guessBytes, 0);
         } else if (latency > queuedNanos) {
             least = new Limits(0, 0, 0);
@@ -144,28 +155,20 @@ final class CommitPace {
                 gain < 2 ? 0 : 2 * sample.ownBytes());
     }
 
-    /** Whether the sample only shows a stall again that has ended. Its commands are settled in many steps. */
-    private boolean repeatsStall(Sample sample, long now) {
-        boolean endsStall = Math.min(sample.longestLatency(), now - measuredAt) > AdmissionTime.STALL.of(timeoutNanos);
-        measuredAt = now;
-        stallEndedAt = endsStall ? now : stallEndedAt;
-        return !endsStall && sample.latency() > now - stallEndedAt;
-    }
-
     /**
      * Approaches the time between two commits. On a throttled disk, that time grows with the limit, and a sync of 3 s
      * would cause an election. So the estimate grows slowly, and begins again after a gap of 1.5 s: at once, or
      * after 30 s if the node refuses commands.
      */
-    private long nextSyncNanos(long gap, boolean isRefusing, long now) {
+    private void measureSync(Sample sample, boolean isRefusing, long now) {
+        long gap = sample.gap();
         boolean isTooLong = gap > AdmissionTime.LONGEST_SYNC.of(timeoutNanos);
         if (isTooLong && isRefusing) {
             throttledUntil = now + AdmissionTime.THROTTLED.of(timeoutNanos);
         }
-        if (isTooLong || (isRefusing && now - throttledUntil < 0)) {
-            return 0;
-        }
-        return Math.max(syncNanos, Math.min(gap, syncNanos + gap / 4));
+        boolean isThrottled = isTooLong || (isRefusing && now - throttledUntil < 0);
+        long grown = Math.max(syncNanos, Math.min(gap, syncNanos + gap / 4));
+        syncNanos = isThrottled ? 0 : Math.min(sample.latency(), grown);
     }
 
     private long unloadedNanos() {

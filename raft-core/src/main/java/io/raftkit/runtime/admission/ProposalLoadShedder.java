@@ -14,14 +14,28 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 
 /**
- * Admits commands while the {@link CommitBacklog} and a leader's {@link Backlog} have room. Further commands first wait
- * in a queue, so that a peak or a wrong estimate fails none. If one {@linkplain #nanosUntilOverdue waits too long}, the
- * overload is real: all queued commands are refused, and for a while new commands without room are refused immediately
- * (ADR 0067). Thread-safe.
+ * Admits commands while the {@link CommitBacklog} and a leader's {@link Backlog} have room. For a command without room,
+ * each {@link Bottleneck} is in one of two states. Thread-safe.
+ *
+ * <ul>
+ *   <li><i>Queuing:</i> the command waits, so that a peak or a wrong estimate fails none. This ends when one is
+ *       {@linkplain #nanosUntilOverdue overdue}; all queued commands are then refused.
+ *   <li><i>Refusing:</i> the command is refused at once. This ends 2 s after the last refusal for the state machine,
+ *       and {@linkplain CommitBacklog#refused before the links or disks become idle}.
+ * </ul>
  */
 public final class ProposalLoadShedder {
-    private static final String UNAPPLIED =
-            "the leader gets commands faster than its state machine applies them: send fewer";
+    /** The backlog in which a command has found no room, with the reason for a refusal. */
+    private enum Bottleneck {
+        COMMITS(Phrase.UNCOMMITTED.toString()),
+        STATE_MACHINE("the leader gets commands faster than its state machine applies them: send fewer");
+
+        private final String reason;
+
+        Bottleneck(String reason) {
+            this.reason = reason;
+        }
+    }
 
     /** The longest request that counts as small, such as the release of a lock. */
     private static final int SMALL_BYTES = 1024;
@@ -43,8 +57,8 @@ public final class ProposalLoadShedder {
     private volatile boolean hasWaiting;
     private boolean isCheckScheduled;
 
-    /** Whether the last command without room lacked it in the {@link CommitBacklog}. */
-    private volatile boolean awaitsCommits;
+    /** Where the last command without room lacked it. */
+    private volatile Bottleneck bottleneck = Bottleneck.STATE_MACHINE;
 
     private volatile long awaitedCommitsAt;
 
@@ -79,12 +93,12 @@ public final class ProposalLoadShedder {
 
     /** Admits, queues or refuses a proposal. Returns whether it was admitted at once. */
     public boolean offer(Proposal proposal) {
-        if ((!hasWaiting && takeRoom(proposal, 0)) || passes(proposal)) {
+        if ((!hasWaiting && takeRoom(proposal, 0)) || tryPass(proposal)) {
             inbox.offer(proposal);
             return true;
         }
         if (!hold(proposal)) {
-            refuse.accept(proposal, reason());
+            refuse.accept(proposal, bottleneck.reason);
         }
         return false;
     }
@@ -94,27 +108,27 @@ public final class ProposalLoadShedder {
         if (!ProposalQueue.hasCommand(proposal)) {
             return true;
         }
-        if (!commits.hasRoom(waitedNanos)) {
-            awaitsCommits = true;
+        if (!commits.tryAdmit(waitedNanos)) {
+            bottleneck = Bottleneck.COMMITS;
             awaitedCommitsAt = apply.nanoTime();
             return false;
         }
         if (takeRoomInStateMachine()) {
             return true;
         }
-        awaitsCommits = false;
+        bottleneck = Bottleneck.STATE_MACHINE;
         return false;
     }
 
     private boolean takeRoomInStateMachine() {
-        return backlog.admits() || !availability.isLeader();
+        return backlog.tryAdmit() || !availability.isLeader();
     }
 
     /**
-     * Whether a session's request passes the queue: if it has no command, or a small one within the budget of this
-     * tick. It never passes the session's own commands, which the session would then take for lost.
+     * Lets a session's request pass the queue if it has no command, or a small one within the budget of this tick.
+     * It never passes the session's own commands, which the session would then take for lost.
      */
-    private synchronized boolean passes(Proposal request) {
+    private synchronized boolean tryPass(Proposal request) {
         long session = ProposalQueue.sessionOf(request);
         if (waiting.hasRequestOf(session)) {
             return false;
@@ -128,7 +142,7 @@ public final class ProposalLoadShedder {
             passedSince = now;
         }
         boolean passes = session != 0
-                && awaitsCommits
+                && bottleneck == Bottleneck.COMMITS
                 && request.command().length() <= SMALL_BYTES
                 && passedBytes <= commits.pace.limits().host() / 8 // many sessions must not starve the queue
                 && commits.hasRoomToPass()
@@ -139,8 +153,8 @@ public final class ProposalLoadShedder {
 
     private synchronized boolean hold(Proposal proposal) {
         long now = apply.nanoTime();
-        // Followers limit what they forward. If the leader refused that, they would fill their links with further
-        // tries.
+        boolean awaitsCommits = bottleneck == Bottleneck.COMMITS;
+        // Followers limit what they forward. If the leader refused that, their further tries would fill the links.
         boolean mayRefuse = ProposalQueue.hasCommand(proposal) && (!awaitsCommits || waiting.exceedsOwnShare(proposal));
         boolean isRefusing = awaitsCommits ? commits.isRefusing(now) : backlog.isRefusing(now);
         if (mayRefuse && (isRefusing || isOverdue(now))) {
@@ -163,7 +177,7 @@ public final class ProposalLoadShedder {
     private long nanosUntilOverdue(long now) {
         long waited = waiting.longestWait(now);
         long left = timeoutNanos - Math.max(tickNanos, commits.expectedNanos()) - waited;
-        if (awaitsCommits) {
+        if (bottleneck == Bottleneck.COMMITS) {
             return left;
         }
         long forStateMachine = Math.min(waited, now - awaitedCommitsAt);
@@ -175,20 +189,24 @@ public final class ProposalLoadShedder {
     }
 
     private void refusing(long now) {
-        if (awaitsCommits) {
+        if (bottleneck == Bottleneck.COMMITS) {
             commits.refused(now);
         } else {
             backlog.refused(now);
         }
     }
 
-    private String reason() {
-        return awaitsCommits ? Phrase.UNCOMMITTED.toString() : UNAPPLIED;
-    }
-
     /** Calls {@link Backlog#served}, and then admits or refuses queued commands. On the apply loop. */
     public void served(int count, long left, long begun, long now) {
         backlog.served(count, left, begun, now);
+        if (hasWaiting) {
+            advance();
+        }
+    }
+
+    /** Lifts the state machine's limit after a snapshot, because no further entry may come. On the apply loop. */
+    public void skipped() {
+        backlog.ended();
         if (hasWaiting) {
             advance();
         }
@@ -255,7 +273,7 @@ public final class ProposalLoadShedder {
     /** Admits queued commands while there is room. If the oldest is overdue, refuses all. */
     private void advance() {
         List<Proposal> refused = new ArrayList<>();
-        String reason = reason();
+        String reason = bottleneck.reason;
         synchronized (this) {
             long now = apply.nanoTime();
             if (isOverdue(now)) {

@@ -387,7 +387,7 @@ public final class PendingProposals {
      * node cannot tell whether theirs were among them.
      */
     public void skippedTo(long index) {
-        shedder.served(0, 0, 0, 0); // lifts the overload limit now, because no further entry may be applied
+        shedder.skipped();
         removeUpTo(index).forEach(request -> decide(request, Outcome.UNKNOWN, 0, Bytes.EMPTY, null));
     }
 

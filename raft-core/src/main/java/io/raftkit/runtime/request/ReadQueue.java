@@ -92,7 +92,7 @@ public final class ReadQueue implements RiskSource {
 
     /** Refuses a new query if too many wait. From any thread. */
     void admit(Read read) {
-        if (read.query != null && !backlog.admits() && !isStuck()) {
+        if (read.query != null && !backlog.tryAdmit() && !isStuck()) {
             backlog.refused(apply.nanoTime());
             throw refusal();
         }

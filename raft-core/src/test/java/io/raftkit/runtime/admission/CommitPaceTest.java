@@ -1,0 +1,106 @@
+package io.raftkit.runtime.admission;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Each row is an event, and the state and limit after it. Times are in milliseconds, and sizes in kB. An event is a
+ * commit of bytes that has taken some time, or a command that has found the limit {@code full}.
+ */
+class CommitPaceTest {
+    private static final long MILLI = 1_000_000;
+
+    private final CommitPace pace = new CommitPace(10_000 * MILLI, 0);
+
+    private void checkLeader(String table) {
+        pace.restart(true, 2, 0);
+        check(table);
+    }
+
+    private void check(String table) {
+        List<String> printed = new ArrayList<>();
+        for (String row : table.lines().toList()) {
+            String event = row.substring(0, row.indexOf('|'));
+            String[] words = event.trim().split(" +", -1);
+            long now = Long.parseLong(words[0]) * MILLI;
+            if (words[1].equals("full")) {
+                pace.full(now);
+            } else {
+                long bytes = Long.parseLong(words[2]) * 1000;
+                long latency = Long.parseLong(words[4]) * MILLI;
+                boolean isAlone = words[1].equals("alone");
+                long gap = isAlone ? latency : MILLI;
+                pace.measure(
+                        new CommitPace.Sample(latency, latency, isAlone, bytes, bytes, 0, gap),
+                        words[1].equals("refusing"),
+                        now);
+            }
+            long limit = Math.round(pace.limits().host() / 1000.0);
+            printed.add(event + "| " + pace.state(now) + " " + limit);
+        }
+        assertThat(String.join("\n", printed)).isEqualTo(table.stripTrailing());
+    }
+
+    @Test
+    void fastCommandsKeepAtLeastTheGuess() {
+        checkLeader("""
+                 10 alone       1 in  10 | LIGHT 2097
+                100 commit   1000 in  50 | LIGHT 20000
+                200 full                 | LIGHT 20000
+                300 alone       1 in  10 | LIGHT 2097
+                """);
+    }
+
+    @Test
+    void queuedCommandsSetTheLimitToASecondOfWork() {
+        checkLeader("""
+                 500 commit   625 in  500 | SATURATED 1250
+                1600 commit  2000 in 1600 | SATURATED 1250
+                1700 commit  2000 in 1600 | TOO_SLOW 1250
+                2700 commit  1250 in 1000 | SATURATED 1250
+                """);
+    }
+
+    @Test
+    void aTinyCommandDoesNotLowerTheLimitAndTheSaturationEnds() {
+        checkLeader("""
+                1000 commit  1250 in 1000 | SATURATED 1250
+                1100 alone      1 in   10 | SATURATED 1250
+                3900 alone      1 in   10 | SATURATED 1250
+                4000 alone      1 in   10 | LIGHT 2097
+                """);
+    }
+
+    @Test
+    void batchesThatFindNoRoomAfterAStallRaiseTheLimitUntilTheyFit() {
+        checkLeader("""
+                  60 alone      1 in   60 | LIGHT 2097
+                1000 commit     4 in  400 | SATURATED 10
+                2000 full                 | SATURATED 10
+                2060 commit    12 in   60 | SATURATED 200
+                2120 commit   180 in   60 | SATURATED 3000
+                2500 alone      1 in   60 | SATURATED 3000
+                5000 alone      1 in   60 | LIGHT 2097
+                """);
+    }
+
+    @Test
+    void slowSyncsAreAllowedThreeTimesTheirLatency() {
+        checkLeader("""
+                1200 alone      1 in 1200 | LIGHT 2097
+                3600 commit  2000 in 2400 | LIGHT 3000
+                """);
+    }
+
+    @Test
+    void aFollowerKeepsItsGuessUntilItRefuses() {
+        pace.restart(false, 4, 0);
+        check("""
+                2000 commit    200 in 2000 | SATURATED 1049
+                2100 refusing  200 in 2000 | SATURATED 300
+                """);
+    }
+}
