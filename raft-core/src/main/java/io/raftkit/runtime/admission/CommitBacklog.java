@@ -120,12 +120,12 @@ final class CommitBacklog {
     }
 
     /**
-     * Records a refusal. Further commands without room are refused at once for 1 s, which is the least time that a full
-     * backlog takes. So a refusal can lead to the next one only while the links or disks are never idle.
+     * Records a refusal. Further commands without room are refused at once for the time that a full backlog takes.
+     * So a refusal can lead to the next one only while the links or disks are never idle.
      */
-    void refused(long now) {
+    synchronized void refused(long now) {
         if (pace.hasQueued()) { // otherwise the commands were lost or have stalled, which shows no overload
-            pipeline.refusingUntil(now + AdmissionTime.SHORT_BACKLOG.of(timeoutNanos));
+            pipeline.refusingUntil(now + pace.allowedNanos());
         }
     }
 
@@ -298,7 +298,7 @@ final class CommitBacklog {
         bytes -= size;
         recount();
         if (isRefusing(now) && pipeline.bytes() > pace.limits().host() / 2) { // the links or disks stay busy
-            pipeline.refusingUntil(now + AdmissionTime.SHORT_BACKLOG.of(timeoutNanos) / 2);
+            pipeline.refusingUntil(now + pace.allowedNanos() / 2);
         }
     }
 

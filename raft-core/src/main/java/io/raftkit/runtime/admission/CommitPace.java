@@ -6,7 +6,8 @@ package io.raftkit.runtime.admission;
  * <p>The limit is what the measured rate delivers in the {@linkplain #allowedNanos allowed time}. So it grows while
  * commands take less than that time, and shrinks while they take more.
  *
- * <p>The lock of its {@link CommitBacklog} guards {@link #restart} and {@link #measure}; the rest is thread-safe.
+ * <p>The lock of its {@link CommitBacklog} guards {@link #restart}, {@link #measure} and {@link #allowedNanos}; the
+ * rest is thread-safe.
  */
 final class CommitPace {
     /** The least limit while commands do not queue, because the measured rate is then only that of the clients. */
@@ -146,7 +147,7 @@ final class CommitPace {
         Limits least = limits;
         if (!isSaturated || !(isLeader || isRefusing)) {
             least = new Limits(guessBytes, guessBytes, 0);
-        } else if (latency > queuedNanos) {
+        } else if (latency > queuedNanos || gain < 1) {
             least = new Limits(0, 0, 0);
         }
         limits = new Limits(
@@ -176,7 +177,7 @@ final class CommitPace {
     }
 
     /** How long commands may take. Latency alone is no overload, so slow syncs and long links get more. */
-    private long allowedNanos() {
+    long allowedNanos() {
         AdmissionTime least = isLeader ? AdmissionTime.SHORT_BACKLOG : AdmissionTime.FORWARDED_BACKLOG;
         return Math.max(least.of(timeoutNanos), 3 * unloadedNanos());
     }

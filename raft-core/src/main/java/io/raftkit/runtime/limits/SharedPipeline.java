@@ -60,9 +60,11 @@ public final class SharedPipeline {
         return wait == null || now - wait.validUntil() >= 0 ? 0 : now - wait.since();
     }
 
-    /** Records that a group refuses commands for lack of room, until this time. */
+    /** Records that a group refuses commands for lack of room, at least until this time. */
     public void refusingUntil(long time) {
-        refusingUntil = OptionalLong.of(time);
+        if (!isRefusing(time)) {
+            refusingUntil = OptionalLong.of(time);
+        }
     }
 
     public boolean isRefusing(long now) {

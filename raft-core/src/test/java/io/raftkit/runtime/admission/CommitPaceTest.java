@@ -8,7 +8,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Each row is an event, and the state and limit after it. Times are in milliseconds, and sizes in kB. An event is a
- * commit of bytes that has taken some time, or a command that has found the limit {@code full}.
+ * commit of bytes that has taken some time, or a command that has found the limit {@code full}. A commit is of one command
+ * that was {@code alone}, of all that waited for one {@code sync}, or of a {@code refusing} node.
  */
 class CommitPaceTest {
     private static final long MILLI = 1_000_000;
@@ -32,7 +33,7 @@ class CommitPaceTest {
                 long bytes = Long.parseLong(words[2]) * 1000;
                 long latency = Long.parseLong(words[4]) * MILLI;
                 boolean isAlone = words[1].equals("alone");
-                long gap = isAlone ? latency : MILLI;
+                long gap = isAlone || words[1].equals("sync") ? latency : MILLI;
                 pace.measure(
                         new CommitPace.Sample(latency, latency, isAlone, bytes, bytes, 0, gap),
                         words[1].equals("refusing"),
@@ -92,6 +93,17 @@ class CommitPaceTest {
         checkLeader("""
                 1200 alone      1 in 1200 | LIGHT 2097
                 3600 commit  2000 in 2400 | LIGHT 3000
+                """);
+    }
+
+    /** Each commit takes a larger batch, and longer. Without the last step, the next one would cause an election. */
+    @Test
+    void aThrottledDiskCountsAsASlowSyncUntilACommitTakesTooLong() {
+        checkLeader("""
+                 400 sync   400 in  400 | SATURATED 1000
+                1400 sync  1000 in 1000 | SATURATED 1050
+                2800 sync  1400 in 1400 | SATURATED 2100
+                4800 sync  2000 in 2000 | TOO_SLOW 1000
                 """);
     }
 
