@@ -72,9 +72,11 @@ public record NodeGauges(
      * A bounded queue.
      *
      * @param name {@code commands} or {@code queries} of this node's clients without an answer, {@code messages} that
-     *     are not processed, {@code uncommitted} entries, or {@code sending} to another server
+     *     are not processed, {@code uncommitted} entries, commands that are {@code waiting} for admission, those that
+     *     are {@code admitted} but not yet committed or answered by the leader, or {@code sending} to another server
      * @param peer the destination of a {@code sending} queue
-     * @param maxBytes its limit, a setting of the node or of its transport
+     * @param maxBytes its limit, a setting of the node or of its transport. The limit of {@code admitted} follows the
+     *     measured rate of the links and disks, and {@code bytes} can exceed it
      */
     public record Queue(String name, Optional<NodeId> peer, long bytes, long maxBytes) {}
 

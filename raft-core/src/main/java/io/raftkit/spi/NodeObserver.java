@@ -18,7 +18,7 @@ public interface NodeObserver {
 
     /** The stages that a command passes on its way from the client to its result. */
     enum Stage {
-        /** From the request until the node processes it. */
+        /** From the request until the node processes it, including the wait for admission. */
         QUEUE,
         /** Writing and syncing the log of the leader. */
         LEADER_DISK,

@@ -1,6 +1,7 @@
 package io.raftkit.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.raftkit.RaftNode;
 import io.raftkit.Session;
@@ -8,10 +9,14 @@ import io.raftkit.error.OverloadedException;
 import io.raftkit.fixtures.Echo;
 import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.NodeGauges;
+import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
+import io.raftkit.spi.NodeObserver;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -277,6 +282,40 @@ class OverloadTest {
 
         assertThat(callers.failures).isEmpty();
         assertThat(callers.successes).isGreaterThan(1400);
+    }
+
+    @Test
+    void anOperatorSeesTheLimitTheQueueAndTheWait() {
+        startWithSlow("link");
+        RaftNode leader = nodes.get(0);
+        List<Duration> waits = new ArrayList<>();
+        leader.observe(new NodeObserver() {
+            @Override
+            public void passed(Stage stage, NodeId server, long nanos) {
+                if (stage == Stage.QUEUE) {
+                    waits.add(Duration.ofNanos(nanos));
+                }
+            }
+        });
+        IntStream.range(0, 400).forEach(i -> callers.record(leader.propose(COMMAND)));
+
+        long secondOfWork = 50L * COMMAND.length();
+        callers.pass(4);
+        assertThat(queue("admitted").maxBytes()).isCloseTo(secondOfWork, withinPercentage(10));
+        assertThat(queue("admitted").bytes()).isCloseTo(secondOfWork, withinPercentage(10));
+        assertThat(queue("waiting").bytes()).isCloseTo(3 * secondOfWork, withinPercentage(10));
+
+        callers.pass(5);
+        assertThat(queue("admitted").bytes()).isLessThan(1000);
+        assertThat(queue("waiting").bytes()).isZero();
+        assertThat(Collections.max(waits)).isBetween(Duration.ofMillis(6800), Duration.ofMillis(7200));
+    }
+
+    private NodeGauges.Queue queue(String name) {
+        return nodes.get(0).gauges().queues().stream()
+                .filter(queue -> queue.name().equals(name))
+                .findAny()
+                .orElseThrow();
     }
 
     @Test

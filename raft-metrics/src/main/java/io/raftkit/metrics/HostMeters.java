@@ -29,7 +29,8 @@ final class HostMeters implements HostListener {
     /** How long the {@link Totals} are cached, so that all gauges of a scrape share one pass over the groups. */
     private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private static final List<String> QUEUES = List.of("commands", "queries", "messages", "uncommitted");
+    private static final List<String> QUEUES =
+            List.of("commands", "queries", "messages", "uncommitted", "waiting", "admitted");
 
     private record Reading(Totals totals, long at) {}
 

@@ -1,6 +1,7 @@
 package io.raftkit.runtime.admission;
 
 import io.raftkit.model.LogEntry;
+import io.raftkit.model.NodeGauges;
 import io.raftkit.model.Proposal;
 import io.raftkit.phrases.Phrase;
 import io.raftkit.runtime.node.Availability;
@@ -10,6 +11,7 @@ import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.spi.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 
@@ -54,7 +56,6 @@ public final class ProposalLoadShedder {
 
     // Written under the lock of this object.
     private final ProposalQueue waiting;
-    private volatile boolean hasWaiting;
     private boolean isCheckScheduled;
 
     /** Where the last command without room lacked it. */
@@ -93,7 +94,7 @@ public final class ProposalLoadShedder {
 
     /** Admits, queues or refuses a proposal. Returns whether it was admitted at once. */
     public boolean offer(Proposal proposal) {
-        if ((!hasWaiting && takeRoom(proposal, 0)) || tryPass(proposal)) {
+        if ((waiting.isEmpty() && takeRoom(proposal, 0)) || tryPass(proposal)) {
             inbox.offer(proposal);
             return true;
         }
@@ -165,7 +166,6 @@ public final class ProposalLoadShedder {
             return false;
         }
         waiting.add(proposal, now);
-        hasWaiting = true;
         admitWaiting(now); // there may be room meanwhile
         return true;
     }
@@ -199,7 +199,7 @@ public final class ProposalLoadShedder {
     /** Calls {@link Backlog#served}, and then admits or refuses queued commands. On the apply loop. */
     public void served(int count, long left, long begun, long now) {
         backlog.served(count, left, begun, now);
-        if (hasWaiting) {
+        if (!waiting.isEmpty()) {
             advance();
         }
     }
@@ -207,7 +207,7 @@ public final class ProposalLoadShedder {
     /** Lifts the state machine's limit after a snapshot, because no further entry may come. On the apply loop. */
     public void skipped() {
         backlog.ended();
-        if (hasWaiting) {
+        if (!waiting.isEmpty()) {
             advance();
         }
     }
@@ -249,7 +249,7 @@ public final class ProposalLoadShedder {
     }
 
     private void advanceSoon() {
-        if (hasWaiting) {
+        if (!waiting.isEmpty()) {
             apply.execute(advance);
         }
     }
@@ -261,6 +261,20 @@ public final class ProposalLoadShedder {
     /** The number of commands that the apply loop has refused for an overload. */
     public long shedCommands() {
         return shed.get();
+    }
+
+    /** The bytes of the proposals that wait for room. */
+    public long waitingBytes() {
+        return waiting.bytes();
+    }
+
+    /** The {@link CommitBacklog} and its present limit. On a host, both are this group's part. */
+    public NodeGauges.Queue admitted() {
+        return new NodeGauges.Queue(
+                "admitted",
+                Optional.empty(),
+                commits.bytes(),
+                commits.pace.limits().group());
     }
 
     private void check() {
@@ -295,11 +309,12 @@ public final class ProposalLoadShedder {
     }
 
     private void admitWaiting(long now) {
-        while (!waiting.isEmpty() && takeRoom(waiting.next(), waiting.longestWait(now))) {
-            inbox.offer(waiting.remove());
+        while (!waiting.isEmpty() && takeRoom(waiting.next().proposal(), waiting.longestWait(now))) {
+            ProposalQueue.Waiting next = waiting.next();
+            inbox.offer(next.proposal(), now - next.since());
+            waiting.remove(); // last, because new commands bypass an empty queue
         }
-        hasWaiting = !waiting.isEmpty();
-        if (hasWaiting && !isCheckScheduled) {
+        if (!waiting.isEmpty() && !isCheckScheduled) {
             isCheckScheduled = true;
             apply.schedule(Math.min(commits.pollNanos, nanosUntilOverdue(now)), check);
         }

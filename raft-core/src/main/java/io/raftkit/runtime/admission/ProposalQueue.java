@@ -18,7 +18,7 @@ import java.util.Objects;
  * has its own queue, and its commands must not wait as long again at the leader. Not thread-safe.
  */
 final class ProposalQueue {
-    private record Waiting(Proposal proposal, long since) {}
+    record Waiting(Proposal proposal, long since) {}
 
     /** By the server of their clients. The first server has its turn. */
     private final Map<NodeId, Deque<Waiting>> waiting = new LinkedHashMap<>();
@@ -32,6 +32,8 @@ final class ProposalQueue {
 
     /** The forwarded proposals. {@link PendingRequests} counts those of this node's clients. */
     private final Budget forwardedBytes;
+
+    private volatile long bytes;
 
     ProposalQueue(NodeSettings settings) {
         this.self = settings.self();
@@ -51,8 +53,14 @@ final class ProposalQueue {
         return proposal.isOfSession() ? SessionRequest.sessionOf(proposal.command()) : 0;
     }
 
+    /** From any thread. */
     boolean isEmpty() {
-        return waiting.isEmpty();
+        return bytes == 0;
+    }
+
+    /** From any thread. */
+    long bytes() {
+        return bytes;
     }
 
     boolean hasRequestOf(long session) {
@@ -78,15 +86,15 @@ final class ProposalQueue {
     }
 
     /** The proposal that has its turn, unless another is much older. The queue must not be empty. */
-    Proposal next() {
+    Waiting next() {
         Waiting turn = waiting.values().iterator().next().getFirst();
         Waiting oldest = oldest();
-        return (turn.since() - oldest.since() > maxLeadNanos ? oldest : turn).proposal();
+        return turn.since() - oldest.since() > maxLeadNanos ? oldest : turn;
     }
 
     /** Removes the {@link #next} proposal. */
     Proposal remove() {
-        Proposal next = next();
+        Proposal next = next().proposal();
         Deque<Waiting> ofServer =
                 Objects.requireNonNull(waiting.remove(next.id().origin()));
         ofServer.remove();
@@ -111,6 +119,8 @@ final class ProposalQueue {
     }
 
     private void count(Proposal proposal, int change) {
+        long before = bytes; // only one thread at a time writes
+        bytes = before + change * Inbox.sizeOf(proposal);
         forwardedBytes.add(change * forwardedSize(proposal));
         long session = sessionOf(proposal);
         if (session != 0) {

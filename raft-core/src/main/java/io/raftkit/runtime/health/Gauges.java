@@ -164,6 +164,8 @@ public final class Gauges {
         queues.add(queue("queries", reads.bytes(), config.maxPendingBytes()));
         queues.add(queue("messages", inbox.messageBytes(), config.maxPendingBytes()));
         queues.add(queue("uncommitted", uncommittedBytes, config.maxUncommittedBytes()));
+        queues.add(queue("waiting", proposals.shedder().waitingBytes(), config.maxPendingBytes()));
+        queues.add(proposals.shedder().admitted());
         List<Peer> connected = new ArrayList<>();
         for (NodeId id : peers.members()) {
             Optional<Transport.Link> link = peers.link(id);
