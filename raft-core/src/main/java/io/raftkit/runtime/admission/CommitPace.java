@@ -147,7 +147,7 @@ final class CommitPace {
         Limits least = limits;
         if (!isSaturated || !(isLeader || isRefusing)) {
             least = new Limits(guessBytes, guessBytes, 0);
-        } else if (latency > queuedNanos || gain < 1) {
+        } else if (latency > Math.min(queuedNanos, allowedNanos())) {
             least = new Limits(0, 0, 0);
         }
         limits = new Limits(

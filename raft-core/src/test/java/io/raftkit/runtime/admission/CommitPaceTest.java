@@ -9,7 +9,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Each row is an event, and the state and limit after it. Times are in milliseconds, and sizes in kB. An event is a
  * commit of bytes that has taken some time, or a command that has found the limit {@code full}. A commit is of one command
- * that was {@code alone}, of all that waited for one {@code sync}, or of a {@code refusing} node.
+ * that was {@code alone}, of {@code sparse} ones that were sent over 2 s, of all that waited for one {@code sync}, or
+ * of a {@code refusing} node.
  */
 class CommitPaceTest {
     private static final long MILLI = 1_000_000;
@@ -34,8 +35,9 @@ class CommitPaceTest {
                 long latency = Long.parseLong(words[4]) * MILLI;
                 boolean isAlone = words[1].equals("alone");
                 long gap = isAlone || words[1].equals("sync") ? latency : MILLI;
+                long sendNanos = words[1].equals("sparse") ? 2000 * MILLI : 0;
                 pace.measure(
-                        new CommitPace.Sample(latency, latency, isAlone, bytes, bytes, 0, gap),
+                        new CommitPace.Sample(latency, latency, isAlone, bytes, bytes, sendNanos, gap),
                         words[1].equals("refusing"),
                         now);
             }
@@ -70,6 +72,7 @@ class CommitPaceTest {
         checkLeader("""
                 1000 commit  1250 in 1000 | SATURATED 1250
                 1100 alone      1 in   10 | SATURATED 1250
+                3000 sparse     2 in   10 | SATURATED 1250
                 3900 alone      1 in   10 | SATURATED 1250
                 4000 alone      1 in   10 | LIGHT 2097
                 """);
