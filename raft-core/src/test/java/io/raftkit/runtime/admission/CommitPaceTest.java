@@ -8,9 +8,9 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Each row is an event, and the state and limit after it. Times are in milliseconds, and sizes in kB. An event is a
- * commit of bytes that has taken some time, or a command that has found the limit {@code full}. A commit is of one command
- * that was {@code alone}, of {@code sparse} ones that were sent over 2 s, of all that waited for one {@code sync}, or
- * of a {@code refusing} node.
+ * commit of bytes that has taken some time, or a command that has found the limit {@code full}. A commit is of one
+ * command that was {@code alone}, of {@code sparse} ones that were sent over 2 s, of all that waited for one
+ * {@code sync}, or of a {@code refusing} node.
  */
 class CommitPaceTest {
     private static final long MILLI = 1_000_000;
