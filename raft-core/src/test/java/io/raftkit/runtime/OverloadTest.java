@@ -1,6 +1,7 @@
 package io.raftkit.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.raftkit.RaftNode;
 import io.raftkit.Session;
@@ -8,10 +9,14 @@ import io.raftkit.error.OverloadedException;
 import io.raftkit.fixtures.Echo;
 import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.NodeGauges;
+import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
+import io.raftkit.spi.NodeObserver;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -149,6 +154,45 @@ class OverloadTest {
         assertThat(callers.successes).isGreaterThan(85 * seconds).isEqualTo(applied);
     }
 
+    /** The larger batches exceed the limit, so a part of each must wait. They need 72 % of the links. */
+    @ParameterizedTest
+    @CsvSource({"100, 2000, 1000", "68, 25000, 1900"})
+    void batchesThatTheLinksCanCarryAreNotRefusedAfterAnOverload(int count, int bytes, int everyMillis) {
+        startWithSlow("link");
+        Callers batches = new Callers(cluster.loop);
+        batches.batches(count, everyMillis, 70, sender("leader", Bytes.wrap(new byte[bytes])));
+        callers.batches(1, 20, 70, sender("leader", SMALL));
+        callers.offer(100, 25, sender("leader", COMMAND));
+        assertThat(batches.failures).isNotEmpty();
+        callers.pass(15);
+
+        batches.failures.clear();
+        callers.failures.clear();
+        callers.pass(30);
+
+        assertThat(batches.failures).isEmpty();
+        assertThat(callers.failures).isEmpty();
+    }
+
+    @Test
+    void batchesTakeOneRoundTripAgainAfterAShortStall() {
+        start();
+        hardware.oneWay = Duration.ofMillis(30);
+        Callers batches = new Callers(cluster.loop);
+        batches.batches(100, 1000, 30, sender("leader", Bytes.wrap(new byte[2000])));
+        callers.batches(1, 20, 30, sender("leader", SMALL));
+        callers.pass(3);
+        long before = batches.quantileMillis(1);
+
+        disks.values().forEach(disk -> disk.sync = Duration.ofMillis(400));
+        cluster.loop.schedule(100_000_000, () -> disks.values().forEach(disk -> disk.sync = Duration.ofMillis(2)));
+        callers.pass(10);
+        batches.millis.clear();
+        callers.pass(10);
+
+        assertThat(batches.quantileMillis(1)).isLessThan(before + hardware.oneWay.toMillis());
+    }
+
     @Test
     void forwardedCommandsDoNotEnterTheLogAfterTheirCallersHaveGivenUp() {
         startWithSlow("link");
@@ -241,16 +285,52 @@ class OverloadTest {
     }
 
     @Test
-    void aLockHoldersSmallCommandPassesTheQueue() {
+    void anOperatorSeesTheLimitTheQueueAndTheWait() {
+        startWithSlow("link");
+        RaftNode leader = nodes.get(0);
+        List<Duration> waits = new ArrayList<>();
+        leader.observe(new NodeObserver() {
+            @Override
+            public void passed(Stage stage, NodeId server, long nanos) {
+                if (stage == Stage.QUEUE) {
+                    waits.add(Duration.ofNanos(nanos));
+                }
+            }
+        });
+        IntStream.range(0, 400).forEach(i -> callers.record(leader.propose(COMMAND)));
+
+        long secondOfWork = 50L * COMMAND.length();
+        callers.pass(4);
+        assertThat(queue("admitted").maxBytes()).isCloseTo(secondOfWork, withinPercentage(10));
+        assertThat(queue("admitted").bytes()).isCloseTo(secondOfWork, withinPercentage(10));
+        assertThat(queue("waiting").bytes()).isCloseTo(3 * secondOfWork, withinPercentage(10));
+
+        callers.pass(5);
+        assertThat(queue("admitted").bytes()).isLessThan(1000);
+        assertThat(queue("waiting").bytes()).isZero();
+        assertThat(Collections.max(waits)).isBetween(Duration.ofMillis(6800), Duration.ofMillis(7200));
+    }
+
+    private NodeGauges.Queue queue(String name) {
+        return nodes.get(0).gauges().queues().stream()
+                .filter(queue -> queue.name().equals(name))
+                .findAny()
+                .orElseThrow();
+    }
+
+    @Test
+    void aLockHoldersSmallCommandsPassTheQueue() {
         startWithSlow("link");
         callers.keepPending(400, 20, any -> nodes.get(0).propose(COMMAND));
         callers.pass(5);
 
         var release = callers.lockHolders.get(0).propose(SMALL);
+        var acquisition = callers.lockHolders.get(0).propose(SMALL);
         var plain = nodes.get(0).propose(SMALL);
         callers.pass(2);
 
         assertThat(release).isCompleted();
+        assertThat(acquisition).isCompleted();
         assertThat(plain).isNotDone();
     }
 

@@ -20,6 +20,7 @@ import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Proposal;
 import io.raftkit.model.RequestId;
+import io.raftkit.runtime.admission.ProposalLoadShedder;
 import io.raftkit.runtime.node.Availability;
 import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.Lifecycle;
@@ -138,7 +139,6 @@ public final class PendingProposals {
     private final Deque<Batch> accepted = new ArrayDeque<>();
 
     private final PendingRequests<Request> requests;
-    private final CommitBacklog commits;
     private final ProposalLoadShedder shedder;
     private final NodeSettings settings;
     private final Inbox inbox;
@@ -166,8 +166,7 @@ public final class PendingProposals {
         this.availability = availability;
         this.isOwnThread = loops.isOwnThread();
         this.requests = new PendingRequests<>(settings, loops);
-        this.commits = new CommitBacklog(settings, inbox, raft);
-        this.shedder = new ProposalLoadShedder(settings, apply, inbox, commits, availability, lifecycle, this::refuse);
+        this.shedder = new ProposalLoadShedder(settings, raft, apply, inbox, availability, lifecycle, this::refuse);
     }
 
     /** The reason is sent as the result of a forwarded proposal. */
@@ -175,9 +174,9 @@ public final class PendingProposals {
         decide(proposal.id(), Outcome.OVERLOADED, 0, Bytes.utf8(reason), null);
     }
 
-    /** The number of commands that the apply loop has refused for an overload. From any thread. */
-    public long shedCommands() {
-        return shedder.shedCommands();
+    /** Decides when proposals enter the core. */
+    public ProposalLoadShedder shedder() {
+        return shedder;
     }
 
     /** Records that the state machine has applied {@code count} entries from {@code begun} to {@code now}. */
@@ -290,6 +289,7 @@ public final class PendingProposals {
 
     /** Proposes commands that another server forwards because it takes this node for the leader. */
     public void onForwarded(NodeId from, Message.ForwardProposals message) {
+        boolean isAnyHeld = false;
         for (Proposal proposal : message.proposals()) {
             if (!proposal.id().origin().equals(from)) {
                 continue;
@@ -299,13 +299,14 @@ public final class PendingProposals {
             } else if (availability.isLeaderWithFullDisk()) {
                 decide(proposal.id(), Outcome.DISK_FULL, 0, Bytes.EMPTY, null);
             } else if (inbox.hasRoomFor(proposal)) {
-                shedder.offer(proposal);
+                isAnyHeld |= !shedder.offer(proposal);
             } else {
+                isAnyHeld = true;
                 decide(proposal.id(), Outcome.OVERLOADED, 0, Bytes.EMPTY, null);
             }
         }
-        if (shedder.isBusy() && !message.proposals().isEmpty()) { // the core still counts them as contact
-            inbox.offer(new Input.Receive(from, new Message.ForwardProposals(List.of())));
+        if (isAnyHeld) {
+            inbox.offer(new Input.ForwardsHeld(from));
         }
     }
 
@@ -323,19 +324,8 @@ public final class PendingProposals {
         accepted.addAll(later);
     }
 
-    /** Records entries that this node begins to write. On the raft loop. */
-    public void appended(List<LogEntry> entries) {
-        commits.appended(entries);
-    }
-
-    /** Records a new commit index. On the raft loop. */
-    public void committedUpTo(long index) {
-        commits.committed(index);
-    }
-
     public void rejected(Effect.Reject effect) {
-        commits.recount();
-        shedder.advanceSoon();
+        shedder.rejected();
         Outcome outcome = switch (effect.reason()) {
             case NOT_LEADER, TRANSFERRING -> Outcome.NOT_LEADER;
             case OVERLOADED -> Outcome.OVERLOADED;
@@ -397,7 +387,7 @@ public final class PendingProposals {
      * node cannot tell whether theirs were among them.
      */
     public void skippedTo(long index) {
-        shedder.served(0, 0, 0, 0); // lifts the overload limit now, because no further entry may be applied
+        shedder.skipped();
         removeUpTo(index).forEach(request -> decide(request, Outcome.UNKNOWN, 0, Bytes.EMPTY, null));
     }
 
@@ -427,13 +417,12 @@ public final class PendingProposals {
     /** Records proposals of this node's clients that are being forwarded to the leader. */
     public void forwarded(Message.ForwardProposals message) {
         requests.forwarded(message.proposals().stream().map(Proposal::id));
-        commits.forwarded(message.proposals());
+        shedder.forwarded(message.proposals());
     }
 
     /** Fails the proposals that were forwarded to the previous leader, which may never answer. */
     public void leaderChanged(boolean isLeader) {
-        commits.restart(isLeader, peers.members().size());
-        shedder.advanceSoon();
+        shedder.leaderChanged(isLeader, peers.members().size());
         List<RequestId> unanswered = requests.removeForwarded();
         if (!unanswered.isEmpty()) {
             apply.execute(lifecycle.guard(() -> unanswered.forEach(
@@ -443,9 +432,7 @@ public final class PendingProposals {
 
     /** Completes a forwarded proposal with the leader's answer. */
     public void onResponse(Message.ProposalResponse response) {
-        if (commits.answered(response.request().number())) {
-            shedder.advanceSoon();
-        }
+        shedder.answered(response.request().number(), response.index());
         apply.execute(lifecycle.guard(() -> decide(
                 response.request(), response.outcome(), response.index(), response.result(), response.leader())));
     }
@@ -527,6 +514,6 @@ public final class PendingProposals {
                     "the command may or may not be committed: " + reason.getMessage(), reason.getCause());
         });
         removeUpTo(Long.MAX_VALUE);
-        commits.close();
+        shedder.close();
     }
 }

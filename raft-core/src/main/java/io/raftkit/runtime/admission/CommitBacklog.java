@@ -1,4 +1,4 @@
-package io.raftkit.runtime.request;
+package io.raftkit.runtime.admission;
 
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.Proposal;
@@ -40,6 +40,9 @@ final class CommitBacklog {
     private record Batch(
             long key, long bytes, long addedAt, long sendNanos, long settledBefore, long bytesAhead, boolean isAlone) {}
 
+    /** When a follower has learned that the entries up to {@code index} are committed. */
+    private record Commit(long index, long at) {}
+
     final CommitPace pace;
 
     /** How often waiting commands look for room, at least. */
@@ -61,23 +64,29 @@ final class CommitBacklog {
 
     // Written under the lock of this object.
     private final Deque<Batch> batches = new ArrayDeque<>(0);
+    private final Deque<Commit> commits = new ArrayDeque<>(0);
     private volatile long bytes;
-    private volatile boolean isLeader;
     private long lastSettledAddedAt;
     private boolean isExpiryScheduled;
 
     CommitBacklog(NodeSettings settings, Inbox inbox, EventLoop clock) {
-        this.pace = new CommitPace(settings.config().requestTimeout(), clock.nanoTime());
         this.timeoutNanos = settings.config().requestTimeout().toNanos();
-        this.pollNanos = Math.min(MAX_POLL_NANOS, timeoutNanos / 20);
+        this.pace = new CommitPace(timeoutNanos, clock.nanoTime());
+        this.pollNanos = Math.min(MAX_POLL_NANOS, AdmissionTime.TICK.of(timeoutNanos));
         this.isOnHost = settings.limits().isShared();
         this.inbox = inbox;
         this.clock = clock;
         this.pipeline = settings.limits().pipeline();
     }
 
-    /** Whether one more command may enter the inbox, while the oldest one has waited for so long. */
-    boolean hasRoom(long waitedNanos) {
+    /**
+     * Returns whether one more command may enter the inbox, while the oldest one has waited for so long. If there is no
+     * room, tells the pace and the other groups of the host.
+     */
+    boolean tryAdmit(long waitedNanos) {
+        if (bytes() - counted.get() >= Budget.SHARE) {
+            recount();
+        }
         if (isWithin(pace.limits()) && !(isOnHost && yields(waitedNanos))) {
             return true;
         }
@@ -88,16 +97,20 @@ final class CommitBacklog {
         if (isOnHost) {
             pipeline.waiting(waitedNanos, now, pollNanos);
         }
-        return !isLeader && needsProbe();
+        return !pace.isLeader() && needsProbe();
     }
 
-    /** Whether a group with much older commands competes for the same links or disk. Its burst must end in time. */
+    /**
+     * Whether a group with much older commands competes for the same links or disk. Its burst must end in time. A group
+     * whose own commands are fast has its own turns on the links, so it would gain that burst little by yielding.
+     */
     private boolean yields(long waitedNanos) {
-        if (!pace.hasQueued()) {
+        if (!pace.hasQueued() || pace.limits().proven() > 0) {
             return false;
         }
         long now = clock.nanoTime();
-        return pace.isSaturated(now) && pipeline.longestWait(now) - waitedNanos > timeoutNanos / 5;
+        return pace.state(now) != CommitPace.State.LIGHT
+                && pipeline.longestWait(now) - waitedNanos > AdmissionTime.GROUP_LEAD.of(timeoutNanos);
     }
 
     /** Whether a command that passes the waiting ones may enter the inbox. */
@@ -106,15 +119,18 @@ final class CommitBacklog {
         return isWithin(new CommitPace.Limits(limit, limit, 0));
     }
 
-    /** Records that commands without room are refused until this time. */
-    void refusingUntil(long time) {
-        if (pace.hasQueued()) { // otherwise they were lost or have stalled, which says nothing about other groups
-            pipeline.refusingUntil(time);
+    /**
+     * Records a refusal. Further commands without room are refused at once for the time that a full backlog takes.
+     * So a refusal can lead to the next one only while the links or disks are never idle.
+     */
+    synchronized void refused(long now) {
+        if (pace.hasQueued()) { // otherwise the commands were lost or have stalled, which shows no overload
+            pipeline.refusingUntil(now + pace.allowedNanos());
         }
     }
 
-    /** Whether a group of this host refuses commands, and this one probably shares its bottleneck. */
-    boolean sharesOverload(long now) {
+    /** Whether this group refuses commands, or another of this host does and probably has the same bottleneck. */
+    boolean isRefusing(long now) {
         return pace.hasQueued() && pipeline.isRefusing(now);
     }
 
@@ -129,17 +145,14 @@ final class CommitBacklog {
      * their measurements expire.
      */
     private boolean isWithin(CommitPace.Limits limits) {
-        long own = bytes + inbox.proposalBytes();
-        if (own - counted.get() >= Budget.SHARE) {
-            count(own);
-        }
+        long own = bytes();
         long all = pipeline.bytes() - counted.get() + own;
         long limit = limits.host();
         if (own < limits.proven() || (own <= limits.group() && all <= limit)) {
             return true;
         }
         return own <= limit / Math.max(1, pipeline.busyGroups())
-                && (all <= limit + limit / 2 || !pace.isTooSlow(clock.nanoTime()));
+                && (all <= limit + limit / 2 || pace.state(clock.nanoTime()) != CommitPace.State.TOO_SLOW);
     }
 
     /**
@@ -157,7 +170,7 @@ final class CommitBacklog {
     }
 
     void appended(List<LogEntry> entries) {
-        if (!isLeader) {
+        if (!pace.isLeader()) {
             return;
         }
         long now = clock.nanoTime();
@@ -196,7 +209,7 @@ final class CommitBacklog {
         boolean isAlone = isSingle && batches.isEmpty() && pipeline.bytes() == counted.get();
         batches.add(new Batch(key, size, now, now - lastSettledAddedAt, pipeline.settledBytes(), bytes, isAlone));
         bytes += size;
-        if (!isLeader && !isExpiryScheduled) {
+        if (!pace.isLeader() && !isExpiryScheduled) {
             isExpiryScheduled = true;
             clock.schedule(timeoutNanos, this::expire);
         }
@@ -205,41 +218,66 @@ final class CommitBacklog {
     /** Stops counting forwarded commands that have timed out. No later answer may come to show that they were lost. */
     private synchronized void expire() {
         long now = clock.nanoTime();
-        while (!isLeader && !batches.isEmpty() && now - batches.getFirst().addedAt() >= timeoutNanos) {
+        while (!pace.isLeader()
+                && !batches.isEmpty()
+                && now - batches.getFirst().addedAt() >= timeoutNanos) {
             Batch lost = batches.remove();
             awaited.remove(lost.key());
             bytes -= lost.bytes();
         }
         recount();
-        isExpiryScheduled = !isLeader && !batches.isEmpty();
+        isExpiryScheduled = !pace.isLeader() && !batches.isEmpty();
         if (isExpiryScheduled) {
             clock.schedule(batches.getFirst().addedAt() + timeoutNanos - now, this::expire);
         }
     }
 
     void committed(long index) {
-        if (isLeader) {
-            settleWhile(() -> batches.getFirst().key() <= index);
+        if (pace.isLeader()) {
+            settleWhile(() -> batches.getFirst().key() <= index, clock.nanoTime());
+        } else if (bytes > 0) {
+            remember(index);
         }
     }
 
+    private synchronized void remember(long index) {
+        long now = clock.nanoTime();
+        commits.add(new Commit(index, now));
+        while (now - commits.getFirst().at() > timeoutNanos) {
+            commits.remove();
+        }
+    }
+
+    /**
+     * When the links and disks were done with a command that is answered now. The rest of its latency is that of the
+     * leader's state machine, whose backlog the leader limits for the callers of all nodes alike.
+     */
+    private synchronized long committedAt(long index) {
+        while (!commits.isEmpty() && commits.getFirst().index() < index) {
+            commits.remove();
+        }
+        return index == 0 || commits.isEmpty()
+                ? clock.nanoTime()
+                : commits.getFirst().at();
+    }
+
     /** Records the leader's answer to a forwarded request, and returns whether that has made room. */
-    boolean answered(long number) {
+    boolean answered(long number, long index) {
         boolean endsBatch = awaited.contains(number);
         if (endsBatch) {
-            settleWhile(() -> awaited.contains(number));
+            settleWhile(() -> awaited.contains(number), committedAt(index));
         }
         return endsBatch;
     }
 
-    private synchronized void settleWhile(BooleanSupplier isFirstSettled) {
+    private synchronized void settleWhile(BooleanSupplier isFirstSettled, long at) {
         Batch first = batches.peekFirst();
         Batch last = null;
         long size = 0;
         while (!batches.isEmpty() && isFirstSettled.getAsBoolean()) {
             last = batches.remove();
             size += last.bytes();
-            if (!isLeader) {
+            if (!pace.isLeader()) {
                 awaited.remove(last.key());
             }
         }
@@ -247,36 +285,40 @@ final class CommitBacklog {
             return;
         }
         long now = clock.nanoTime();
-        long longest = now - first.addedAt();
+        long longest = at - first.addedAt();
         long gap = Math.min(longest, pipeline.quietNanos(now));
         long settled = pipeline.settled(size, now) - last.settledBefore();
         long own = last.bytesAhead() + last.bytes();
         pace.measure(
                 new CommitPace.Sample(
-                        now - last.addedAt(), longest, last.isAlone(), settled, own, last.sendNanos(), gap),
+                        Math.max(0, at - last.addedAt()), longest, last.isAlone(), settled, own, last.sendNanos(), gap),
                 pipeline.isRefusing(now),
                 now);
         lastSettledAddedAt = last.addedAt();
         bytes -= size;
         recount();
+        if (isRefusing(now) && pipeline.bytes() > pace.limits().host() / 2) { // the links or disks stay busy
+            pipeline.refusingUntil(now + pace.allowedNanos() / 2);
+        }
     }
 
     /** Forgets the backlog, because the leader has changed. */
-    synchronized void restart(boolean isLeaderNow, int followers) {
-        isLeader = isLeaderNow;
+    synchronized void restart(boolean isLeader, int followers) {
         batches.clear();
         awaited.clear();
         bytes = 0;
-        pace.restart(isLeaderNow, followers, clock.nanoTime());
+        pace.restart(isLeader, followers, clock.nanoTime());
         recount();
+    }
+
+    /** The bytes of this group that are admitted, and not settled. */
+    long bytes() {
+        return bytes + inbox.proposalBytes();
     }
 
     /** Tells the other groups of the host how many bytes this one has on the way. */
     void recount() {
-        count(bytes + inbox.proposalBytes());
-    }
-
-    private void count(long own) {
+        long own = bytes();
         pipeline.changed(counted.getAndSet(own), own);
         if (isClosed) {
             pipeline.changed(counted.getAndSet(0), 0);
@@ -285,6 +327,6 @@ final class CommitBacklog {
 
     void close() {
         isClosed = true;
-        count(0);
+        recount();
     }
 }

@@ -1,15 +1,13 @@
-package io.raftkit.runtime.request;
-
-import java.time.Duration;
+package io.raftkit.runtime.admission;
 
 /**
  * Decides from the latency of commands how many bytes may be on the way to a commit (ADR 0067).
  *
  * <p>The limit is what the measured rate delivers in the {@linkplain #allowedNanos allowed time}. So it grows while
- * commands take less than that time, and shrinks while they take more. Times in comments are those of the default
- * {@code requestTimeout}.
+ * commands take less than that time, and shrinks while they take more.
  *
- * <p>The lock of its {@link CommitBacklog} guards {@link #restart} and {@link #measure}; the rest is thread-safe.
+ * <p>The lock of its {@link CommitBacklog} guards {@link #restart}, {@link #measure} and {@link #allowedNanos}; the
+ * rest is thread-safe.
  */
 final class CommitPace {
     /** The least limit while commands do not queue, because the measured rate is then only that of the clients. */
@@ -17,6 +15,16 @@ final class CommitPace {
 
     /** Only prevents an overflow. */
     private static final double MAX_GAIN = 1e6;
+
+    /** Only a slow command leaves {@code LIGHT}, and a light load always leads back to it. */
+    enum State {
+        /** No command has queued for the links or disks for 3 s. The limit is at least the guess. */
+        LIGHT,
+        /** Commands have queued. One that has queued sets the limit; any other can only raise it. */
+        SATURATED,
+        /** Saturated, and the last two commands took longer than is allowed. The next faster one ends this. */
+        TOO_SLOW
+    }
 
     /**
      * What a commit, or an answer of the leader, shows.
@@ -42,7 +50,7 @@ final class CommitPace {
     record Limits(long host, long group, long proven) {}
 
     private final long timeoutNanos;
-    private boolean isLeader;
+    private volatile boolean isLeader;
     private long guessBytes = GUESS_BYTES;
 
     /** The latency without a backlog: the lowest since a command was alone. */
@@ -67,12 +75,10 @@ final class CommitPace {
     private volatile long lastingLatency;
 
     private volatile boolean exceedsAllowed;
-
-    /** Until when commands count as queuing for the links or disks. */
     private volatile long saturatedUntil;
 
-    CommitPace(Duration requestTimeout, long now) {
-        this.timeoutNanos = requestTimeout.toNanos();
+    CommitPace(long timeoutNanos, long now) {
+        this.timeoutNanos = timeoutNanos;
         this.saturatedUntil = now;
         this.throttledUntil = now;
         this.measuredAt = now;
@@ -81,6 +87,10 @@ final class CommitPace {
 
     Limits limits() {
         return limits;
+    }
+
+    boolean isLeader() {
+        return isLeader;
     }
 
     long lastLatency() {
@@ -92,9 +102,8 @@ final class CommitPace {
         return Math.min(lastingLatency, (long) (bytesAhead / rate));
     }
 
-    /** Whether the last two measurements are recent, and show more latency than is allowed. */
-    boolean isTooSlow(long now) {
-        return exceedsAllowed && isSaturated(now);
+    State state(long now) {
+        return now - saturatedUntil >= 0 ? State.LIGHT : exceedsAllowed ? State.TOO_SLOW : State.SATURATED;
     }
 
     /** Whether commands queued at the last measurement. */
@@ -102,26 +111,29 @@ final class CommitPace {
         return lastingLatency > 0;
     }
 
-    boolean isSaturated(long now) {
-        return now - saturatedUntil < 0;
-    }
-
-    /** Records that a command has found no room. The limit then keeps the latency low, which hides the saturation. */
+    /**
+     * Records that a command has found no room. The limit then keeps the latency low, which hides the saturation. That
+     * ends under a light load, because fast commands that fill the limit raise it, and no fast command lowers it.
+     */
     void full(long now) {
-        if (isSaturated(now)) {
-            saturatedUntil = now + 3 * timeoutNanos / 10;
+        if (state(now) != State.LIGHT) {
+            saturatedUntil = now + AdmissionTime.SATURATION.of(timeoutNanos);
         }
     }
 
     void measure(Sample sample, boolean isRefusing, long now) {
         long latency = sample.latency();
-        if (!sample.isAlone() && sample.longestLatency() > 3 * unloadedNanos() + timeoutNanos / 100) {
-            saturatedUntil = now + 3 * timeoutNanos / 10;
+        long queuedNanos = 3 * unloadedNanos() + AdmissionTime.QUEUING.of(timeoutNanos);
+        if (!sample.isAlone() && sample.longestLatency() > queuedNanos) {
+            saturatedUntil = now + AdmissionTime.SATURATION.of(timeoutNanos);
         }
-        boolean isSaturated = isSaturated(now);
+        boolean isSaturated = state(now) != State.LIGHT;
         baseNanos = sample.isAlone() ? latency : Math.min(baseNanos, latency);
-        syncNanos = Math.min(latency, nextSyncNanos(sample.gap(), isRefusing, now));
-        if (!repeatsStall(sample, now)) {
+        measureSync(sample, isRefusing, now);
+        boolean endsStall = Math.min(sample.longestLatency(), now - measuredAt) > AdmissionTime.STALL.of(timeoutNanos);
+        measuredAt = now;
+        stallEndedAt = endsStall ? now : stallEndedAt;
+        if (endsStall || latency <= now - stallEndedAt) { // the commands of one stall are settled in many steps
             lastingLatency = isSaturated ? Math.min(latency, lastLatency) : 0;
         }
         exceedsAllowed = lastingLatency > allowedNanos();
@@ -131,20 +143,17 @@ final class CommitPace {
         double nanos = 1.0 + (isSaturated ? Math.max(latency, sample.sendNanos()) : latency);
         rate = sample.bytes() / nanos;
         double gain = Math.min(MAX_GAIN, allowedNanos() / nanos);
-        // The leader's state machine delays a follower's commands too, so a follower is generous until it refuses.
-        long least = isSaturated && (isLeader || isRefusing) ? 0 : guessBytes;
+        // A follower is generous until it refuses, so that a burst waits at the leader, which serves the oldest first.
+        Limits least = limits;
+        if (!isSaturated || !(isLeader || isRefusing)) {
+            least = new Limits(guessBytes, guessBytes, 0);
+        } else if (latency > Math.min(queuedNanos, allowedNanos())) {
+            least = new Limits(0, 0, 0);
+        }
         limits = new Limits(
-                Math.max(least, (long) (gain * sample.bytes())),
-                Math.max(least, (long) (gain * sample.ownBytes())),
+                Math.max(least.host(), (long) (gain * sample.bytes())),
+                Math.max(least.group(), (long) (gain * sample.ownBytes())),
                 gain < 2 ? 0 : 2 * sample.ownBytes());
-    }
-
-    /** Whether the sample only shows a stall again that has ended. Its commands are settled in many steps. */
-    private boolean repeatsStall(Sample sample, long now) {
-        boolean endsStall = Math.min(sample.longestLatency(), now - measuredAt) > 3 * timeoutNanos / 10;
-        measuredAt = now;
-        stallEndedAt = endsStall ? now : stallEndedAt;
-        return !endsStall && sample.latency() > now - stallEndedAt;
     }
 
     /**
@@ -152,28 +161,25 @@ final class CommitPace {
      * would cause an election. So the estimate grows slowly, and begins again after a gap of 1.5 s: at once, or
      * after 30 s if the node refuses commands.
      */
-    private long nextSyncNanos(long gap, boolean isRefusing, long now) {
-        boolean isTooLong = gap > 3 * timeoutNanos / 20;
+    private void measureSync(Sample sample, boolean isRefusing, long now) {
+        long gap = sample.gap();
+        boolean isTooLong = gap > AdmissionTime.LONGEST_SYNC.of(timeoutNanos);
         if (isTooLong && isRefusing) {
-            throttledUntil = now + 3 * timeoutNanos;
+            throttledUntil = now + AdmissionTime.THROTTLED.of(timeoutNanos);
         }
-        if (isTooLong || (isRefusing && now - throttledUntil < 0)) {
-            return 0;
-        }
-        return Math.max(syncNanos, Math.min(gap, syncNanos + gap / 4));
+        boolean isThrottled = isTooLong || (isRefusing && now - throttledUntil < 0);
+        long grown = Math.max(syncNanos, Math.min(gap, syncNanos + gap / 4));
+        syncNanos = isThrottled ? 0 : Math.min(sample.latency(), grown);
     }
 
     private long unloadedNanos() {
         return Math.max(baseNanos, syncNanos);
     }
 
-    /**
-     * How long commands may take: 1 s at the leader. A forwarded command takes twice that, because its answer queues on
-     * the same link as its entry, so a follower allows 3 s. Latency alone is no overload, so slow syncs and long links
-     * get more.
-     */
-    private long allowedNanos() {
-        return Math.max((isLeader ? 1 : 3) * timeoutNanos / 10, 3 * unloadedNanos());
+    /** How long commands may take. Latency alone is no overload, so slow syncs and long links get more. */
+    long allowedNanos() {
+        AdmissionTime least = isLeader ? AdmissionTime.SHORT_BACKLOG : AdmissionTime.FORWARDED_BACKLOG;
+        return Math.max(least.of(timeoutNanos), 3 * unloadedNanos());
     }
 
     /** Forgets the rate, because the leader has changed. */

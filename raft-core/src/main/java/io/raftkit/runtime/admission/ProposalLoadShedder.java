@@ -1,28 +1,43 @@
-package io.raftkit.runtime.request;
+package io.raftkit.runtime.admission;
 
+import io.raftkit.model.LogEntry;
+import io.raftkit.model.NodeGauges;
 import io.raftkit.model.Proposal;
+import io.raftkit.phrases.Phrase;
 import io.raftkit.runtime.node.Availability;
 import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeSettings;
-import io.raftkit.session.SessionRequest;
 import io.raftkit.spi.EventLoop;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 
 /**
- * Admits commands while the {@link CommitBacklog} and a leader's {@link Backlog} have room. Further commands first wait
- * in a queue, so that a peak or a wrong estimate fails none. If one {@linkplain #nanosUntilOverdue waits too long}, the
- * overload is real: all queued commands are refused, and for a while new commands without room are refused immediately
- * (ADR 0067). Thread-safe.
+ * Admits commands while the {@link CommitBacklog} and a leader's {@link Backlog} have room. For a command without room,
+ * each {@link Bottleneck} is in one of two states. Thread-safe.
+ *
+ * <ul>
+ *   <li><i>Queuing:</i> the command waits, so that a peak or a wrong estimate fails none. This ends when one is
+ *       {@linkplain #nanosUntilOverdue overdue}; all queued commands are then refused.
+ *   <li><i>Refusing:</i> the command is refused at once. This ends 2 s after the last refusal for the state machine,
+ *       and {@linkplain CommitBacklog#refused before the links or disks become idle}.
+ * </ul>
  */
-final class ProposalLoadShedder {
-    private static final String UNAPPLIED =
-            "the leader gets commands faster than its state machine applies them: send fewer";
+public final class ProposalLoadShedder {
+    /** The backlog in which a command has found no room, with the reason for a refusal. */
+    private enum Bottleneck {
+        COMMITS(Phrase.UNCOMMITTED.toString()),
+        STATE_MACHINE("the leader gets commands faster than its state machine applies them: send fewer");
+
+        private final String reason;
+
+        Bottleneck(String reason) {
+            this.reason = reason;
+        }
+    }
 
     /** The longest request that counts as small, such as the release of a lock. */
     private static final int SMALL_BYTES = 1024;
@@ -30,10 +45,7 @@ final class ProposalLoadShedder {
     private final Backlog backlog;
     private final CommitBacklog commits;
     private final long timeoutNanos;
-
-    /** The unit of all short waits: 0.5 s with the defaults. */
     private final long tickNanos;
-
     private final EventLoop apply;
     private final Inbox inbox;
     private final Availability availability;
@@ -44,34 +56,31 @@ final class ProposalLoadShedder {
 
     // Written under the lock of this object.
     private final ProposalQueue waiting;
-    private volatile boolean hasWaiting;
     private boolean isCheckScheduled;
-    private volatile long refusingUntil;
 
-    /** Whether the last command without room lacked it in the {@link CommitBacklog}. */
-    private volatile boolean awaitsCommits;
+    /** Where the last command without room lacked it. */
+    private volatile Bottleneck bottleneck = Bottleneck.STATE_MACHINE;
 
     private volatile long awaitedCommitsAt;
 
-    /** The sessions of which a small command has passed the queue since {@link #passedSince}. */
-    private final Set<Long> passed = new HashSet<>();
-
+    /** The bytes of the small commands that have passed the queue since {@link #passedSince}. */
     private long passedBytes;
+
     private long passedSince;
 
     /** {@code refuse} is called with the reason, by {@link #offer} or on the apply loop, without the lock. */
-    ProposalLoadShedder(
+    public ProposalLoadShedder(
             NodeSettings settings,
+            EventLoop raft,
             EventLoop apply,
             Inbox inbox,
-            CommitBacklog commits,
             Availability availability,
             Lifecycle lifecycle,
             BiConsumer<Proposal, String> refuse) {
-        this.backlog = Backlog.ofCommands(settings.config().requestTimeout());
-        this.commits = commits;
         this.timeoutNanos = settings.config().requestTimeout().toNanos();
-        this.tickNanos = timeoutNanos / 20;
+        this.tickNanos = AdmissionTime.TICK.of(timeoutNanos);
+        this.backlog = Backlog.ofCommands(timeoutNanos, apply.nanoTime());
+        this.commits = new CommitBacklog(settings, inbox, raft);
         this.apply = apply;
         this.inbox = inbox;
         this.availability = availability;
@@ -79,19 +88,18 @@ final class ProposalLoadShedder {
         this.advance = lifecycle.guard(this::advance);
         this.check = lifecycle.guard(this::check);
         this.waiting = new ProposalQueue(settings);
-        this.refusingUntil = apply.nanoTime();
-        this.passedSince = refusingUntil;
-        this.awaitedCommitsAt = refusingUntil;
+        this.passedSince = apply.nanoTime();
+        this.awaitedCommitsAt = passedSince;
     }
 
     /** Admits, queues or refuses a proposal. Returns whether it was admitted at once. */
-    boolean offer(Proposal proposal) {
-        if ((!hasWaiting && takeRoom(proposal, 0)) || passes(proposal)) {
+    public boolean offer(Proposal proposal) {
+        if ((waiting.isEmpty() && takeRoom(proposal, 0)) || tryPass(proposal)) {
             inbox.offer(proposal);
             return true;
         }
         if (!hold(proposal)) {
-            refuse.accept(proposal, reason());
+            refuse.accept(proposal, bottleneck.reason);
         }
         return false;
     }
@@ -101,27 +109,27 @@ final class ProposalLoadShedder {
         if (!ProposalQueue.hasCommand(proposal)) {
             return true;
         }
-        if (!commits.hasRoom(waitedNanos)) {
-            awaitsCommits = true;
+        if (!commits.tryAdmit(waitedNanos)) {
+            bottleneck = Bottleneck.COMMITS;
             awaitedCommitsAt = apply.nanoTime();
             return false;
         }
         if (takeRoomInStateMachine()) {
             return true;
         }
-        awaitsCommits = false;
+        bottleneck = Bottleneck.STATE_MACHINE;
         return false;
     }
 
     private boolean takeRoomInStateMachine() {
-        return backlog.admits() || !availability.isLeader();
+        return backlog.tryAdmit() || !availability.isLeader();
     }
 
     /**
-     * Whether a session's request passes the queue: if it has no command, or is the session's first small one in a
-     * tick. It never passes the session's own commands, which the session would then take for lost.
+     * Lets a session's request pass the queue if it has no command, or a small one within the budget of this tick.
+     * It never passes the session's own commands, which the session would then take for lost.
      */
-    private synchronized boolean passes(Proposal request) {
+    private synchronized boolean tryPass(Proposal request) {
         long session = ProposalQueue.sessionOf(request);
         if (waiting.hasRequestOf(session)) {
             return false;
@@ -131,16 +139,14 @@ final class ProposalLoadShedder {
         }
         long now = apply.nanoTime();
         if (now - passedSince >= tickNanos) {
-            passed.clear();
             passedBytes = 0;
             passedSince = now;
         }
         boolean passes = session != 0
-                && awaitsCommits
+                && bottleneck == Bottleneck.COMMITS
                 && request.command().length() <= SMALL_BYTES
                 && passedBytes <= commits.pace.limits().host() / 8 // many sessions must not starve the queue
                 && commits.hasRoomToPass()
-                && passed.add(session)
                 && takeRoomInStateMachine();
         passedBytes += passes ? Inbox.sizeOf(request) : 0;
         return passes;
@@ -148,10 +154,10 @@ final class ProposalLoadShedder {
 
     private synchronized boolean hold(Proposal proposal) {
         long now = apply.nanoTime();
-        // Followers limit what they forward. If the leader refused that, they would fill their links with further
-        // tries.
+        boolean awaitsCommits = bottleneck == Bottleneck.COMMITS;
+        // Followers limit what they forward. If the leader refused that, their further tries would fill the links.
         boolean mayRefuse = ProposalQueue.hasCommand(proposal) && (!awaitsCommits || waiting.exceedsOwnShare(proposal));
-        boolean isRefusing = now - refusingUntil < 0 || (awaitsCommits && commits.sharesOverload(now));
+        boolean isRefusing = awaitsCommits ? commits.isRefusing(now) : backlog.isRefusing(now);
         if (mayRefuse && (isRefusing || isOverdue(now))) {
             refusing(now);
             return false;
@@ -160,7 +166,6 @@ final class ProposalLoadShedder {
             return false;
         }
         waiting.add(proposal, now);
-        hasWaiting = true;
         admitWaiting(now); // there may be room meanwhile
         return true;
     }
@@ -172,7 +177,7 @@ final class ProposalLoadShedder {
     private long nanosUntilOverdue(long now) {
         long waited = waiting.longestWait(now);
         long left = timeoutNanos - Math.max(tickNanos, commits.expectedNanos()) - waited;
-        if (awaitsCommits) {
+        if (bottleneck == Bottleneck.COMMITS) {
             return left;
         }
         long forStateMachine = Math.min(waited, now - awaitedCommitsAt);
@@ -184,44 +189,92 @@ final class ProposalLoadShedder {
     }
 
     private void refusing(long now) {
-        refusingUntil = now + 4 * tickNanos;
-        if (awaitsCommits) {
-            commits.refusingUntil(refusingUntil);
+        if (bottleneck == Bottleneck.COMMITS) {
+            commits.refused(now);
         } else {
-            backlog.refused();
+            backlog.refused(now);
         }
     }
 
-    private String reason() {
-        return awaitsCommits ? SessionRequest.UNCOMMITTED : UNAPPLIED;
-    }
-
     /** Calls {@link Backlog#served}, and then admits or refuses queued commands. On the apply loop. */
-    void served(int count, long left, long begun, long now) {
+    public void served(int count, long left, long begun, long now) {
         backlog.served(count, left, begun, now);
-        if (hasWaiting) {
+        if (!waiting.isEmpty()) {
             advance();
         }
     }
 
-    /** Admits or refuses queued commands on the apply loop, after the {@link CommitBacklog} has shrunk. */
-    void advanceSoon() {
-        if (hasWaiting) {
+    /** Lifts the state machine's limit after a snapshot, because no further entry may come. On the apply loop. */
+    public void skipped() {
+        backlog.ended();
+        if (!waiting.isEmpty()) {
+            advance();
+        }
+    }
+
+    /** Records entries that this node begins to write. On the raft loop. */
+    public void appended(List<LogEntry> entries) {
+        commits.appended(entries);
+    }
+
+    /** Records a new commit index. On the raft loop. */
+    public void committed(long index) {
+        commits.committed(index);
+    }
+
+    public void forwarded(List<Proposal> proposals) {
+        commits.forwarded(proposals);
+    }
+
+    /** Records the leader's answer to a forwarded request; {@code index} is 0 unless it was applied. */
+    public void answered(long number, long index) {
+        if (commits.answered(number, index)) {
+            advanceSoon();
+        }
+    }
+
+    /** Records that the core has rejected admitted proposals. */
+    public void rejected() {
+        commits.recount();
+        advanceSoon();
+    }
+
+    public void leaderChanged(boolean isLeader, int followers) {
+        commits.restart(isLeader, followers);
+        advanceSoon();
+    }
+
+    public void close() {
+        commits.close();
+    }
+
+    private void advanceSoon() {
+        if (!waiting.isEmpty()) {
             apply.execute(advance);
         }
     }
 
-    /** Whether commands are queued or refused now. */
-    boolean isBusy() {
-        return hasWaiting || apply.nanoTime() - refusingUntil < 0;
-    }
-
-    synchronized boolean hasRequestOf(long session) {
+    public synchronized boolean hasRequestOf(long session) {
         return waiting.hasRequestOf(session);
     }
 
-    long shedCommands() {
+    /** The number of commands that the apply loop has refused for an overload. */
+    public long shedCommands() {
         return shed.get();
+    }
+
+    /** The bytes of the proposals that wait for room. */
+    public long waitingBytes() {
+        return waiting.bytes();
+    }
+
+    /** The {@link CommitBacklog} and its present limit. On a host, both are this group's part. */
+    public NodeGauges.Queue admitted() {
+        return new NodeGauges.Queue(
+                "admitted",
+                Optional.empty(),
+                commits.bytes(),
+                commits.pace.limits().group());
     }
 
     private void check() {
@@ -234,7 +287,7 @@ final class ProposalLoadShedder {
     /** Admits queued commands while there is room. If the oldest is overdue, refuses all. */
     private void advance() {
         List<Proposal> refused = new ArrayList<>();
-        String reason = reason();
+        String reason = bottleneck.reason;
         synchronized (this) {
             long now = apply.nanoTime();
             if (isOverdue(now)) {
@@ -256,11 +309,12 @@ final class ProposalLoadShedder {
     }
 
     private void admitWaiting(long now) {
-        while (!waiting.isEmpty() && takeRoom(waiting.next(), waiting.longestWait(now))) {
-            inbox.offer(waiting.remove());
+        while (!waiting.isEmpty() && takeRoom(waiting.next().proposal(), waiting.longestWait(now))) {
+            ProposalQueue.Waiting next = waiting.next();
+            inbox.offer(next.proposal(), now - next.since());
+            waiting.remove(); // last, because new commands bypass an empty queue
         }
-        hasWaiting = !waiting.isEmpty();
-        if (hasWaiting && !isCheckScheduled) {
+        if (!waiting.isEmpty() && !isCheckScheduled) {
             isCheckScheduled = true;
             apply.schedule(Math.min(commits.pollNanos, nanosUntilOverdue(now)), check);
         }

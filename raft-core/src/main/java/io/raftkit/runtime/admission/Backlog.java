@@ -1,6 +1,5 @@
-package io.raftkit.runtime.request;
+package io.raftkit.runtime.admission;
 
-import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Used on the apply loop, unless a method says otherwise.
  */
-final class Backlog {
+public final class Backlog {
     private static final long UNLIMITED = Long.MAX_VALUE;
 
     /**
@@ -26,8 +25,8 @@ final class Backlog {
     /** The minimum capacity, in requests, so that the queue does not run empty between two batches. */
     private static final int MIN_WAITING = 4;
 
+    private final long timeoutNanos;
     private final long burstNanos;
-    private final long overloadNanos;
     private final long firstSampleNanos;
 
     /** How many more requests may enter until the next batch has been served. */
@@ -40,9 +39,7 @@ final class Backlog {
     private long paceNanos;
 
     private volatile long begunAt;
-    private volatile boolean hasRefused;
-    private boolean isOverloaded;
-    private long refusedAt;
+    private volatile long refusingUntil;
 
     /** A measurement over consecutive batches (turns). The slowest one is dropped as an outlier, such as a GC pause. */
     private static final class Sample {
@@ -70,29 +67,23 @@ final class Backlog {
         }
     }
 
-    private Backlog(long timeoutNanos, long burstNanos, long firstSampleNanos) {
-        this.burstNanos = burstNanos;
-        this.overloadNanos = timeoutNanos / 10;
-        this.firstSampleNanos = firstSampleNanos;
+    private Backlog(long timeoutNanos, AdmissionTime burst, AdmissionTime firstSample, long now) {
+        this.timeoutNanos = timeoutNanos;
+        this.burstNanos = burst.of(timeoutNanos);
+        this.firstSampleNanos = firstSample.of(timeoutNanos);
+        this.refusingUntil = now;
     }
 
-    /** A backlog that measures for longer before it sets a limit, because a queued query can still be refused later. */
-    static Backlog ofQueries(Duration requestTimeout) {
-        long nanos = requestTimeout.toNanos();
-        return new Backlog(nanos, nanos / 4 * 3, nanos / 5);
+    public static Backlog ofQueries(long timeoutNanos, long now) {
+        return new Backlog(timeoutNanos, AdmissionTime.QUERY_BURST, AdmissionTime.QUERY_SAMPLE, now);
     }
 
-    /**
-     * A backlog that sets its limit early, because a command cannot be refused once it is in the log. Session renewals
-     * queue behind commands, and with the default timeouts a client loses its locks if a renewal waits for 5.7 s.
-     */
-    static Backlog ofCommands(Duration requestTimeout) {
-        long nanos = requestTimeout.toNanos();
-        return new Backlog(nanos, nanos / 2, nanos / 20);
+    static Backlog ofCommands(long timeoutNanos, long now) {
+        return new Backlog(timeoutNanos, AdmissionTime.COMMAND_BURST, AdmissionTime.COMMAND_SAMPLE, now);
     }
 
-    /** Whether one more request may enter the queue; if so, it is counted against the limit. From any thread. */
-    boolean admits() {
+    /** Counts one more request against the limit, and returns whether it may enter the queue. From any thread. */
+    public boolean tryAdmit() {
         return room.get() == UNLIMITED || room.getAndUpdate(left -> left == UNLIMITED ? left : left - 1) > 0;
     }
 
@@ -102,15 +93,20 @@ final class Backlog {
     }
 
     /** Records that a request was refused. From any thread. */
-    void refused() {
-        hasRefused = true;
+    public void refused(long now) {
+        refusingUntil = now + AdmissionTime.REFUSING.of(timeoutNanos);
+    }
+
+    /** Whether a request was refused recently, so that the lower limit applies. From any thread. */
+    boolean isRefusing(long now) {
+        return now - refusingUntil < 0;
     }
 
     /**
      * Records that a batch of {@code count} requests was served from {@code begun} to {@code now}, with {@code waiting}
      * requests left in the queue, and updates the limit.
      */
-    void served(int count, long waiting, long begun, long now) {
+    public void served(int count, long waiting, long begun, long now) {
         if (waiting <= 0 || (sample == null && now - begun < MIN_TURN_NANOS)) {
             ended();
             return;
@@ -121,30 +117,23 @@ final class Backlog {
         }
         Sample turns = sample;
         turns.add(count, now);
-        boolean isComplete =
-                turns.turns >= MIN_TURNS && turns.nanos >= (paceNanos == 0 ? firstSampleNanos : overloadNanos / 2);
+        long sampleNanos = paceNanos == 0 ? firstSampleNanos : AdmissionTime.TICK.of(timeoutNanos);
+        boolean isComplete = turns.turns >= MIN_TURNS && turns.nanos >= sampleNanos;
         sample = isComplete ? new Sample(now) : turns;
         if (isComplete) {
             paceNanos = turns.nanos / Math.max(1, turns.count);
         }
-        if (hasRefused) {
-            hasRefused = false;
-            isOverloaded = true;
-            refusedAt = now;
-        }
-        isOverloaded &= now - refusedAt < 2 * overloadNanos;
-        room.set(
-                paceNanos == 0 ? UNLIMITED : Math.max(0, fitting(isOverloaded ? overloadNanos : burstNanos) - waiting));
+        long allowed = isRefusing(now) ? AdmissionTime.SHORT_BACKLOG.of(timeoutNanos) : burstNanos;
+        room.set(paceNanos == 0 ? UNLIMITED : Math.max(0, fitting(allowed) - waiting));
     }
 
     /**
      * Records that the queue is empty. The next requests may be of another kind, so the time per request is forgotten.
      */
-    void ended() {
+    public void ended() {
         if (sample != null) {
             sample = null;
             paceNanos = 0;
-            hasRefused = false;
             room.set(UNLIMITED);
         }
     }
@@ -153,7 +142,7 @@ final class Backlog {
      * The number of waiting requests that can be served within {@link #burstNanos}; unlimited until the time per
      * request is known.
      */
-    long longestBurst() {
+    public long longestBurst() {
         return paceNanos == 0 ? UNLIMITED : fitting(burstNanos);
     }
 
