@@ -8,10 +8,13 @@ import io.raftkit.spi.Envelope;
 import io.raftkit.testkit.simulation.environment.SimulatedNetwork;
 import io.raftkit.testkit.simulation.environment.VirtualTime;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
 
 /**
  * Links like those of TCP: each direction between two machines has a lasting bandwidth, keeps the order, and loses
@@ -31,11 +34,18 @@ public final class TcpLinks implements SimulatedNetwork.Carrier {
     private final long latencyNanos;
     private final Map<List<NodeId>, Link> links = new HashMap<>();
     private long bytesPerSecond;
+    private boolean hasTurns;
 
     public TcpLinks(VirtualTime time, long bytesPerSecond, long latencyNanos) {
         this.time = time;
         this.bytesPerSecond = bytesPerSecond;
         this.latencyNanos = latencyNanos;
+    }
+
+    /** Lets the groups of a host share a connection equally by bytes. Otherwise their messages keep one order. */
+    public TcpLinks withTurnsOfGroups() {
+        hasTurns = true;
+        return this;
     }
 
     /** Lifts the limit of the bandwidth, also for the messages that wait. */
@@ -49,8 +59,12 @@ public final class TcpLinks implements SimulatedNetwork.Carrier {
         link.isShared |= !envelope.group().equals(GroupId.DEFAULT);
         EncodedMessage message = MessageCodec.encode(envelope);
         Connection connection = envelope.message().isBulk() ? link.bulk : link.main;
-        Deque<Frame> queue = link.isShared && message.isUrgent() ? connection.urgent : connection.waiting;
-        queue.add(new Frame(message.sizeBytes(), arrival));
+        Frame frame = new Frame(message.sizeBytes(), arrival);
+        if (link.isShared && message.isUrgent()) {
+            connection.urgent.add(frame);
+        } else {
+            connection.waiting.add(hasTurns ? envelope.group() : GroupId.DEFAULT, frame);
+        }
         connection.fillBuffer();
         if (!link.isBusy) {
             link.transmit();
@@ -60,15 +74,42 @@ public final class TcpLinks implements SimulatedNetwork.Carrier {
     /** A message, or the part of it that has yet to be sent. */
     private record Frame(int bytes, Runnable arrival) {}
 
+    /** A fair queue: a frame is due when its group has sent it, if each waiting group sends as many bytes. */
+    private static final class Turns {
+        private record Turn(long dueAtByte, long order, Frame frame) {}
+
+        private final Queue<Turn> turns =
+                new PriorityQueue<>(Comparator.comparingLong(Turn::dueAtByte).thenComparingLong(Turn::order));
+        private final Map<GroupId, Long> lastDueAtByte = new HashMap<>();
+        private long servedBytes;
+        private long added;
+
+        void add(GroupId group, Frame frame) {
+            long due = Math.max(servedBytes, lastDueAtByte.getOrDefault(group, 0L)) + frame.bytes();
+            lastDueAtByte.put(group, due);
+            turns.add(new Turn(due, added++, frame));
+        }
+
+        boolean isEmpty() {
+            return turns.isEmpty();
+        }
+
+        Frame remove() {
+            Turn next = turns.remove();
+            servedBytes = next.dueAtByte();
+            return next.frame();
+        }
+    }
+
     private static final class Connection {
         final Deque<Frame> urgent = new ArrayDeque<>();
-        final Deque<Frame> waiting = new ArrayDeque<>();
+        final Turns waiting = new Turns();
         final Deque<Frame> buffer = new ArrayDeque<>();
         long bufferedBytes;
 
         void fillBuffer() {
             while (bufferedBytes < BUFFER_BYTES && !(urgent.isEmpty() && waiting.isEmpty())) {
-                Frame next = (urgent.isEmpty() ? waiting : urgent).remove();
+                Frame next = urgent.isEmpty() ? waiting.remove() : urgent.remove();
                 buffer.add(next);
                 bufferedBytes += next.bytes();
             }
