@@ -7,6 +7,7 @@ import io.raftkit.system.links.SlowLinkSeedRunner;
 import io.raftkit.system.planted.SmallDiskSeedRunner;
 import io.raftkit.system.swarm.Coverage;
 import io.raftkit.system.swarm.Swarm;
+import io.raftkit.system.workloads.Twins;
 import io.raftkit.testkit.simulation.SimulationReport;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -15,7 +16,7 @@ import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** {@linkplain FreshSeeds Fresh seeds} of nodes, hosts, small disks, slow links, locks and the job queue. */
+/** {@linkplain FreshSeeds Fresh seeds} of nodes, hosts, small disks, slow links, twins, locks and the job queue. */
 @Timeout(value = 365, unit = TimeUnit.DAYS) // the search has its own limit
 class Search {
     /** A failed seed is minimised only by its replay, so that the search keeps its time. */
@@ -24,7 +25,7 @@ class Search {
         Queue<SimulationReport> reports = new ConcurrentLinkedQueue<>();
         searchWithFeatures(
                 "nodes",
-                28,
+                25,
                 (seed, coverage) -> reports.add(Swarm.ofNodes(seed, coverage)
                         .replayedBy(kept -> SimulationTest.replay(seed, kept))
                         .run()));
@@ -54,6 +55,11 @@ class Search {
     @Test
     void slowLinks() throws InterruptedException {
         FreshSeeds.search("slowLinks", 2, new SlowLinkSeedRunner());
+    }
+
+    @Test
+    void twins() throws InterruptedException {
+        FreshSeeds.search("twins", 3, Twins::check);
     }
 
     @Test
