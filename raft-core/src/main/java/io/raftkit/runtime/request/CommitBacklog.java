@@ -40,6 +40,9 @@ final class CommitBacklog {
     private record Batch(
             long key, long bytes, long addedAt, long sendNanos, long settledBefore, long bytesAhead, boolean isAlone) {}
 
+    /** When a follower has learned that the entries up to {@code index} are committed. */
+    private record Commit(long index, long at) {}
+
     final CommitPace pace;
 
     /** How often waiting commands look for room, at least. */
@@ -61,6 +64,7 @@ final class CommitBacklog {
 
     // Written under the lock of this object.
     private final Deque<Batch> batches = new ArrayDeque<>(0);
+    private final Deque<Commit> commits = new ArrayDeque<>(0);
     private volatile long bytes;
     private volatile boolean isLeader;
     private long lastSettledAddedAt;
@@ -91,9 +95,12 @@ final class CommitBacklog {
         return !isLeader && needsProbe();
     }
 
-    /** Whether a group with much older commands competes for the same links or disk. Its burst must end in time. */
+    /**
+     * Whether a group with much older commands competes for the same links or disk. Its burst must end in time. A group
+     * whose own commands are fast has its own turns on the links, so it would gain that burst little by yielding.
+     */
     private boolean yields(long waitedNanos) {
-        if (!pace.hasQueued()) {
+        if (!pace.hasQueued() || pace.limits().proven() > 0) {
             return false;
         }
         long now = clock.nanoTime();
@@ -106,15 +113,18 @@ final class CommitBacklog {
         return isWithin(new CommitPace.Limits(limit, limit, 0));
     }
 
-    /** Records that commands without room are refused until this time. */
-    void refusingUntil(long time) {
-        if (pace.hasQueued()) { // otherwise they were lost or have stalled, which says nothing about other groups
-            pipeline.refusingUntil(time);
+    /**
+     * Records a refusal. Further commands without room are refused at once for 1 s, which is the least time that a full
+     * backlog takes. So a refusal can lead to the next one only while the links or disks are never idle.
+     */
+    void refused(long now) {
+        if (pace.hasQueued()) { // otherwise the commands were lost or have stalled, which shows no overload
+            pipeline.refusingUntil(now + timeoutNanos / 10);
         }
     }
 
-    /** Whether a group of this host refuses commands, and this one probably shares its bottleneck. */
-    boolean sharesOverload(long now) {
+    /** Whether this group refuses commands, or another of this host does and probably has the same bottleneck. */
+    boolean isRefusing(long now) {
         return pace.hasQueued() && pipeline.isRefusing(now);
     }
 
@@ -219,20 +229,43 @@ final class CommitBacklog {
 
     void committed(long index) {
         if (isLeader) {
-            settleWhile(() -> batches.getFirst().key() <= index);
+            settleWhile(() -> batches.getFirst().key() <= index, clock.nanoTime());
+        } else if (bytes > 0) {
+            remember(index);
         }
     }
 
+    private synchronized void remember(long index) {
+        long now = clock.nanoTime();
+        commits.add(new Commit(index, now));
+        while (now - commits.getFirst().at() > timeoutNanos) {
+            commits.remove();
+        }
+    }
+
+    /**
+     * When the links and disks were done with a command that is answered now. The rest of its latency is that of the
+     * leader's state machine, whose backlog the leader limits for the callers of all nodes alike.
+     */
+    private synchronized long committedAt(long index) {
+        while (!commits.isEmpty() && commits.getFirst().index() < index) {
+            commits.remove();
+        }
+        return index == 0 || commits.isEmpty()
+                ? clock.nanoTime()
+                : commits.getFirst().at();
+    }
+
     /** Records the leader's answer to a forwarded request, and returns whether that has made room. */
-    boolean answered(long number) {
+    boolean answered(long number, long index) {
         boolean endsBatch = awaited.contains(number);
         if (endsBatch) {
-            settleWhile(() -> awaited.contains(number));
+            settleWhile(() -> awaited.contains(number), committedAt(index));
         }
         return endsBatch;
     }
 
-    private synchronized void settleWhile(BooleanSupplier isFirstSettled) {
+    private synchronized void settleWhile(BooleanSupplier isFirstSettled, long at) {
         Batch first = batches.peekFirst();
         Batch last = null;
         long size = 0;
@@ -247,18 +280,21 @@ final class CommitBacklog {
             return;
         }
         long now = clock.nanoTime();
-        long longest = now - first.addedAt();
+        long longest = at - first.addedAt();
         long gap = Math.min(longest, pipeline.quietNanos(now));
         long settled = pipeline.settled(size, now) - last.settledBefore();
         long own = last.bytesAhead() + last.bytes();
         pace.measure(
                 new CommitPace.Sample(
-                        now - last.addedAt(), longest, last.isAlone(), settled, own, last.sendNanos(), gap),
+                        Math.max(0, at - last.addedAt()), longest, last.isAlone(), settled, own, last.sendNanos(), gap),
                 pipeline.isRefusing(now),
                 now);
         lastSettledAddedAt = last.addedAt();
         bytes -= size;
         recount();
+        if (isRefusing(now) && pipeline.bytes() > pace.limits().host() / 2) {
+            pipeline.refusingUntil(now + timeoutNanos / 20); // the least time that half of a full backlog takes
+        }
     }
 
     /** Forgets the backlog, because the leader has changed. */
