@@ -20,6 +20,9 @@ public final class Twins {
     /** How many times the twin's latency is close to it. */
     private static final double MAX_RATIO = 1.5;
 
+    /** A node applies commands for up to this long before it looks at other work, such as answers of the leader. */
+    private static final int APPLY_TURN_MILLIS = 20;
+
     private Twins() {}
 
     /** Checks the workload of a seed. A failure names the command that replays it. */
@@ -68,8 +71,8 @@ public final class Twins {
                         && ofTwin.all().get(i).failure() == null)) {
             differences.add("more failures");
         }
-        // By chance, a command may just miss a sync that it shares with others in the twin.
-        double chanceMillis = platform.syncMillis();
+        // By chance, a command may just miss a sync, or a turn of the state machine, that it gets in the twin.
+        double chanceMillis = platform.syncMillis() + (platform.applyMicros() > 0 ? APPLY_TURN_MILLIS : 0);
         if (calls.millis(0.5) > MAX_RATIO * ofTwin.millis(0.5) + chanceMillis) {
             differences.add("higher median");
         }
