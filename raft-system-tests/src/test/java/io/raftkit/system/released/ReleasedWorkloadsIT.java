@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Runs the same random workloads on the last release and on this build, in virtual time, and prints those that have
- * become slower. {@code -Draftkit.release=VERSION} takes another release, from 0.7.0 on. {@code -Draftkit.workloads=N}
+ * become worse. {@code -Draftkit.release=VERSION} takes another release, from 0.7.0 on. {@code -Draftkit.workloads=N}
  * sets the number of seeds, and {@code -Draftkit.from=S} the first one.
  */
 @Tag("releases")
@@ -38,10 +38,13 @@ class ReleasedWorkloadsIT {
             for (long seed = from; seed < from + seeds; seed++) {
                 Comparison comparison = new Comparison(seed, old.apply(seed), current.apply(seed));
                 binding += comparison.isBinding() ? 1 : 0;
-                if (comparison.isRegression()) {
+                if (comparison.isRegression() && restoresRefusals(release, comparison)) {
+                    System.out.printf("Seed %d: the leader refuses commands, as in 0.7.0%n", seed);
+                } else if (comparison.isRegression()) {
                     regressions.add(comparison + "\nReplay: " + replay(release, seed));
-                } else if (!comparison.slowerLoads().isEmpty()) {
-                    System.out.printf("Slower than %s: %s%n%s%n%n", release, comparison.slowerLoads(), comparison);
+                } else if (comparison.isWorse()) {
+                    System.out.printf(
+                            "Worse than %s. Slower loads: %s%n%s%n%n", release, comparison.slowerLoads(), comparison);
                 }
             }
         }
@@ -50,6 +53,20 @@ class ReleasedWorkloadsIT {
         assertThat(regressions).as("workloads that fail only in this build").isEmpty();
         if (seeds >= SEEDS) {
             assertThat(binding).as("workloads that the release serves").isGreaterThan(seeds / 3);
+        }
+    }
+
+    /**
+     * In 0.8.0, a follower queued for up to 10 s what the leader's state machine had no room for. That served some
+     * peaks, but cost locks in others. The leader now refuses such commands again.
+     */
+    private static boolean restoresRefusals(Release release, Comparison comparison)
+            throws IOException, URISyntaxException {
+        if (!release.version().equals("0.8.0")) {
+            return false;
+        }
+        try (Library older = new Library(new Release("0.7.0").build().jar("raft-core"))) {
+            return comparison.onlyRestoresRefusalsOf(older.apply(comparison.seed()));
         }
     }
 

@@ -51,6 +51,29 @@ class VerdictsTest {
     }
 
     @Test
+    void onlyRefusalsForTheStateMachineAreRestored() {
+        String reason = "OverloadedException: the leader gets commands faster than its state machine applies them:"
+                + " send fewer";
+        Outcome refusing = new Outcome(Map.of("load", new Calls(List.of(new Call(0, 0, reason)))), 0);
+        Outcome flawless = outcome(0, 10);
+
+        assertThat(new Comparison(0, flawless, refusing).onlyRestoresRefusalsOf(refusing))
+                .isTrue();
+        assertThat(new Comparison(0, flawless, refusing).onlyRestoresRefusalsOf(flawless))
+                .isFalse();
+        assertThat(List.of(outcome(0, REFUSED), new Outcome(refusing.loads(), 1)))
+                .noneMatch(build -> new Comparison(0, flawless, build).onlyRestoresRefusalsOf(refusing));
+    }
+
+    @Test
+    void aLostLockIsReportedEvenIfTheReleaseFailsCalls() {
+        assertThat(new Comparison(0, outcome(0, REFUSED), outcome(1, REFUSED)).isWorse())
+                .isTrue();
+        assertThat(new Comparison(0, outcome(1, REFUSED), outcome(1, REFUSED)).isWorse())
+                .isFalse();
+    }
+
+    @Test
     void aLoadIsSlowerIfItsP99HasMoreThanDoubled() {
         assertThat(new Comparison(0, outcome(0, 10), outcome(0, 20)).slowerLoads())
                 .isEmpty();
