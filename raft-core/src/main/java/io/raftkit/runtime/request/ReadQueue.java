@@ -4,6 +4,7 @@ import io.raftkit.error.OverloadedException;
 import io.raftkit.machines.RoutingGuard;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Risk;
+import io.raftkit.runtime.admission.Backlog;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeSettings;
@@ -85,14 +86,14 @@ public final class ReadQueue implements RiskSource {
         this.routingGuard = application.routingGuard();
         this.lifecycle = lifecycle;
         this.condition = condition;
-        this.backlog = Backlog.ofQueries(settings.config().requestTimeout());
+        this.backlog = Backlog.ofQueries(settings.config().requestTimeout().toNanos(), apply.nanoTime());
         this.pool = new QueryPool(settings, loops, lifecycle, this::noteProgress);
     }
 
     /** Refuses a new query if too many wait. From any thread. */
     void admit(Read read) {
-        if (read.query != null && !backlog.admits() && !isStuck()) {
-            backlog.refused();
+        if (read.query != null && !backlog.tryAdmit() && !isStuck()) {
+            backlog.refused(apply.nanoTime());
             throw refusal();
         }
     }
@@ -190,7 +191,7 @@ public final class ReadQueue implements RiskSource {
         turnBegunAt = now;
         backlog.served(readsInTurn, waiting.size(), now - nanosInTurn, now);
         if (waiting.size() > backlog.longestBurst()) {
-            backlog.refused();
+            backlog.refused(now);
         }
         waiting.stream()
                 .skip(backlog.longestBurst())
