@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.system.workloads.Comparison;
 import io.raftkit.system.workloads.Library;
+import io.raftkit.system.workloads.Outcome;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -36,15 +38,22 @@ class ReleasedWorkloadsIT {
         try (Library old = new Library(release.build().jar("raft-core"));
                 Library current = new Library(Build.CURRENT.jar("raft-core"))) {
             for (long seed = from; seed < from + seeds; seed++) {
-                Comparison comparison = new Comparison(seed, old.apply(seed), current.apply(seed));
+                IntFunction<Outcome> onRelease = old.workload(seed);
+                IntFunction<Outcome> onBuild = current.workload(seed);
+                Comparison comparison = new Comparison(seed, onRelease.apply(0), onBuild.apply(0));
                 binding += comparison.isBinding() ? 1 : 0;
-                if (comparison.isRegression() && restoresRefusals(release, comparison)) {
-                    System.out.printf("Seed %d: the leader refuses commands, as in 0.7.0%n", seed);
-                } else if (comparison.isRegression()) {
+                if (!comparison.isRegression()) {
+                    if (comparison.isWorse()) {
+                        System.out.printf(
+                                "Worse than %s. Slower loads: %s%n%s%n%n",
+                                release, comparison.slowerLoads(), comparison);
+                    }
+                } else if (restoresRefusals(release, comparison)) {
+                    System.out.printf("Refuses commands, as 0.7.0 does:%n%s%n%n", comparison);
+                } else if (Comparison.isChance(onRelease, onBuild)) {
+                    System.out.printf("Fails, as %s does with other timings:%n%s%n%n", release, comparison);
+                } else {
                     regressions.add(comparison + "\nReplay: " + replay(release, seed));
-                } else if (comparison.isWorse()) {
-                    System.out.printf(
-                            "Worse than %s. Slower loads: %s%n%s%n%n", release, comparison.slowerLoads(), comparison);
                 }
             }
         }
@@ -66,7 +75,8 @@ class ReleasedWorkloadsIT {
             return false;
         }
         try (Library older = new Library(new Release("0.7.0").build().jar("raft-core"))) {
-            return comparison.onlyRestoresRefusalsOf(older.apply(comparison.seed()));
+            return comparison.onlyRestoresRefusalsOf(
+                    older.workload(comparison.seed()).apply(0));
         }
     }
 

@@ -1,12 +1,29 @@
 package io.raftkit.system.workloads;
 
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** The outcomes of the workload of one seed, on a release and on this build. */
 public record Comparison(long seed, Outcome release, Outcome build) {
-    private static final String REFUSED_FOR_STATE_MACHINE =
-            "OverloadedException: the leader gets commands faster than its state machine applies them: send fewer";
+    private static final int TIMINGS = 16;
+
+    /**
+     * Whether a regression is chance. If a peak takes about as long as the request timeout, the random times of
+     * commands decide whether one fails, in both versions. So the workload runs with 16 timings, and the release must
+     * have a flaw in at least half as many of them as this build.
+     */
+    public static boolean isChance(IntFunction<Outcome> onRelease, IntFunction<Outcome> onBuild) {
+        return 2 * timingsWithFlaw(onRelease) >= timingsWithFlaw(onBuild);
+    }
+
+    private static long timingsWithFlaw(IntFunction<Outcome> workload) {
+        return IntStream.range(0, TIMINGS)
+                .mapToObj(workload)
+                .filter(outcome -> !outcome.isFlawless())
+                .count();
+    }
 
     /** Whether the release has failed no call and lost no lock. Only then must this build do the same. */
     public boolean isBinding() {
@@ -18,14 +35,11 @@ public record Comparison(long seed, Outcome release, Outcome build) {
         return isBinding() && !build.isFlawless();
     }
 
-    /**
-     * Whether the only flaw of this build is that a leader refuses commands for its state machine, as it does in the
-     * outcome of an older release.
-     */
+    /** Whether the only flaws of this build are refusals, for reasons that occur in an older release's outcome too. */
     public boolean onlyRestoresRefusalsOf(Outcome older) {
         return build.lostLocks() == 0
-                && build.failures().equals(List.of(REFUSED_FOR_STATE_MACHINE))
-                && older.failures().contains(REFUSED_FOR_STATE_MACHINE);
+                && build.failures().stream().allMatch(failure -> failure.startsWith("OverloadedException"))
+                && older.failures().containsAll(build.failures());
     }
 
     /** Whether a load has become slower, or this build has lost a lock and the release has lost none. */

@@ -11,13 +11,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.LongFunction;
+import java.util.function.IntFunction;
 
 /**
  * One version of raft-core, in a class loader of its own. The workloads and the simulated machines are always those of
  * this build, so that only the library differs.
  */
-public final class Library extends URLClassLoader implements LongFunction<Outcome> {
+public final class Library extends URLClassLoader {
     /** Loads {@code core}, the jar of raft-core, in place of the one on the class path. */
     public Library(Path core) throws IOException, URISyntaxException {
         super(classPath(core), ClassLoader.getPlatformClassLoader());
@@ -46,13 +46,13 @@ public final class Library extends URLClassLoader implements LongFunction<Outcom
         return name.startsWith(Outcome.class.getName()) ? Class.forName(name) : super.findClass(name);
     }
 
-    /** Runs the workload of a seed. */
-    @Override
-    public Outcome apply(long seed) {
+    /** Returns a function that runs the workload of the seed with a {@linkplain Workload#withTiming timing}. */
+    public IntFunction<Outcome> workload(long seed) {
         try {
-            Object runner =
-                    loadClass(WorkloadRunner.class.getName()).getConstructor().newInstance();
-            return (Outcome) ((LongFunction<?>) runner).apply(seed);
+            IntFunction<?> runner = (IntFunction<?>) loadClass(WorkloadRunner.class.getName())
+                    .getConstructor(long.class)
+                    .newInstance(seed);
+            return timing -> (Outcome) runner.apply(timing);
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("cannot load the workloads", e);
         }

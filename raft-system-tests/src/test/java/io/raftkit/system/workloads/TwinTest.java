@@ -50,9 +50,8 @@ class TwinTest {
 
     @Test
     void theSameSeedGivesTheSameOutcome() {
-        WorkloadRunner runner = new WorkloadRunner();
         for (long seed = 1000; seed < 1003; seed++) {
-            assertThat(runner.apply(seed)).isEqualTo(runner.apply(seed));
+            assertThat(new WorkloadRunner(seed).apply(0)).isEqualTo(new WorkloadRunner(seed).apply(0));
         }
     }
 

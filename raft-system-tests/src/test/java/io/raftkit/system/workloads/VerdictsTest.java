@@ -7,6 +7,7 @@ import io.raftkit.system.workloads.Outcome.Calls;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -51,18 +52,24 @@ class VerdictsTest {
     }
 
     @Test
-    void onlyRefusalsForTheStateMachineAreRestored() {
-        String reason = "OverloadedException: the leader gets commands faster than its state machine applies them:"
-                + " send fewer";
-        Outcome refusing = new Outcome(Map.of("load", new Calls(List.of(new Call(0, 0, reason)))), 0);
-        Outcome flawless = outcome(0, 10);
+    void onlyRefusalsOfTheOlderReleaseCountAsRestored() {
+        Outcome refusing = failingWith("OverloadedException: a");
+        Outcome timedOut = failingWith("OutcomeUnknownException: a");
 
-        assertThat(new Comparison(0, flawless, refusing).onlyRestoresRefusalsOf(refusing))
+        assertThat(restores(refusing, refusing)).isTrue();
+        assertThat(restores(refusing, failingWith("OverloadedException: b"))).isFalse();
+        assertThat(restores(new Outcome(refusing.loads(), 1), refusing)).isFalse();
+        assertThat(restores(timedOut, timedOut)).isFalse();
+    }
+
+    @Test
+    void aRegressionIsChanceOnlyIfTheReleaseFailsAtLeastHalfAsOften() {
+        assertThat(Comparison.isChance(failingInTimings(3), failingInTimings(6)))
                 .isTrue();
-        assertThat(new Comparison(0, flawless, refusing).onlyRestoresRefusalsOf(flawless))
+        assertThat(Comparison.isChance(failingInTimings(3), failingInTimings(7)))
                 .isFalse();
-        assertThat(List.of(outcome(0, REFUSED), new Outcome(refusing.loads(), 1)))
-                .noneMatch(build -> new Comparison(0, flawless, build).onlyRestoresRefusalsOf(refusing));
+        assertThat(Comparison.isChance(failingInTimings(0), failingInTimings(1)))
+                .isFalse();
     }
 
     @Test
@@ -83,6 +90,18 @@ class VerdictsTest {
 
     private static List<String> differences(Calls calls, Calls ofTwin) {
         return Twins.differences(calls, ofTwin, SYNCS_OF_4_MS);
+    }
+
+    private static boolean restores(Outcome build, Outcome older) {
+        return new Comparison(0, outcome(0, 10), build).onlyRestoresRefusalsOf(older);
+    }
+
+    private static IntFunction<Outcome> failingInTimings(int count) {
+        return timing -> outcome(0, timing < count ? REFUSED : 10);
+    }
+
+    private static Outcome failingWith(String failure) {
+        return new Outcome(Map.of("load", new Calls(List.of(new Call(0, 0, failure)))), 0);
     }
 
     private static Outcome outcome(int lostLocks, int... millis) {

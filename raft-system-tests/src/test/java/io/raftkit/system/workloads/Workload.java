@@ -33,6 +33,11 @@ record Workload(long seed, Platform platform, List<Load> light, Disturbance dist
         return new Workload(seed, platform, List.copyOf(light), hasSurge ? surge(random, platform) : fault(random));
     }
 
+    /** The same workload with other random times. Timing 0 is this one. */
+    Workload withTiming(int timing) {
+        return new Workload(seed + timing * 1_000_003L, platform, light, disturbance);
+    }
+
     /** Small commands that need up to 15 % of the capacity. */
     private static Load trickle(RandomGenerator random, Platform platform) {
         int bytes = Draw.one(random, 20, 100, 1000);

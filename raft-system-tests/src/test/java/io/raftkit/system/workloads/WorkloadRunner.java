@@ -1,13 +1,13 @@
 package io.raftkit.system.workloads;
 
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongFunction;
+import java.util.function.IntFunction;
 
 /** Runs the workload of a seed with the library of its own class loader, until 12 s after the disturbance. */
-public final class WorkloadRunner implements LongFunction<Outcome> {
+public record WorkloadRunner(long seed) implements IntFunction<Outcome> {
     @Override
-    public Outcome apply(long seed) {
-        WorkloadRun run = new WorkloadRun(Workload.draw(seed));
+    public Outcome apply(int timing) {
+        WorkloadRun run = new WorkloadRun(Workload.draw(seed).withTiming(timing));
         run.disturb();
         return run.finishAt(run.now() + TimeUnit.SECONDS.toNanos(12));
     }
