@@ -11,11 +11,12 @@ public record Comparison(long seed, Outcome release, Outcome build) {
 
     /**
      * Whether a regression is chance. If a peak takes about as long as the request timeout, the random times of
-     * commands decide whether one fails, in both versions. So the workload runs with 16 timings, and the release must
-     * have a flaw in at least half as many of them as this build.
+     * commands decide whether one fails, in both versions. So the workload runs with 16 timings. The release must have
+     * a flaw in some of them, and this build in at most four more.
      */
     public static boolean isChance(IntFunction<Outcome> onRelease, IntFunction<Outcome> onBuild) {
-        return 2 * timingsWithFlaw(onRelease) >= timingsWithFlaw(onBuild);
+        long ofRelease = timingsWithFlaw(onRelease);
+        return ofRelease > 0 && timingsWithFlaw(onBuild) <= ofRelease + TIMINGS / 4;
     }
 
     private static long timingsWithFlaw(IntFunction<Outcome> workload) {

@@ -63,10 +63,10 @@ class VerdictsTest {
     }
 
     @Test
-    void aRegressionIsChanceOnlyIfTheReleaseFailsAtLeastHalfAsOften() {
-        assertThat(Comparison.isChance(failingInTimings(3), failingInTimings(6)))
-                .isTrue();
+    void aRegressionIsChanceOnlyIfTheReleaseFailsAboutAsOften() {
         assertThat(Comparison.isChance(failingInTimings(3), failingInTimings(7)))
+                .isTrue();
+        assertThat(Comparison.isChance(failingInTimings(3), failingInTimings(8)))
                 .isFalse();
         assertThat(Comparison.isChance(failingInTimings(0), failingInTimings(1)))
                 .isFalse();
