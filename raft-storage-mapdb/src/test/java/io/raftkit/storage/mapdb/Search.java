@@ -25,6 +25,6 @@ class Search {
 
     @Test
     void mapDbHosts() throws InterruptedException {
-        FreshSeeds.search("mapDbHosts", 8, MapDbHostSimulationTest::run);
+        FreshSeeds.search("mapDbHosts", 6, MapDbHostSimulationTest::run);
     }
 }

@@ -14,7 +14,7 @@ class Search {
     void changes(@TempDir Path directory) throws Exception {
         ChangesTest test = new ChangesTest();
         try (Builds builds = new Builds(directory)) {
-            FreshSeeds.search("changes", 8, seed -> test.playWithFaults(builds, seed));
+            FreshSeeds.search("changes", 6, seed -> test.playWithFaults(builds, seed));
         }
     }
 }

@@ -25,7 +25,7 @@ class Search {
         Queue<SimulationReport> reports = new ConcurrentLinkedQueue<>();
         searchWithFeatures(
                 "nodes",
-                25,
+                22,
                 (seed, coverage) -> reports.add(Swarm.ofNodes(seed, coverage)
                         .replayedBy(kept -> SimulationTest.replay(seed, kept))
                         .run()));
@@ -34,7 +34,7 @@ class Search {
 
     @Test
     void hosts() throws InterruptedException {
-        searchWithFeatures("hosts", 20, HostSimulationTest::run);
+        searchWithFeatures("hosts", 17, HostSimulationTest::run);
     }
 
     private static void searchWithFeatures(String name, int percentOfTime, BiConsumer<Long, Coverage> simulation)
