@@ -20,7 +20,7 @@ public final class Twins {
     /** How many times the twin's latency is close to it. */
     private static final double MAX_RATIO = 1.5;
 
-    /** A node applies commands for up to this long before it looks at other work, such as answers of the leader. */
+    /** A node applies commands for this long, and finishes one more, before it looks at answers of the leader. */
     private static final int APPLY_TURN_MILLIS = 20;
 
     private Twins() {}
@@ -72,7 +72,8 @@ public final class Twins {
             differences.add("more failures");
         }
         // By chance, a command may just miss a sync, or a turn of the state machine, that it gets in the twin.
-        double chanceMillis = platform.syncMillis() + (platform.applyMicros() > 0 ? APPLY_TURN_MILLIS : 0);
+        double turnMillis = platform.applyMicros() > 0 ? APPLY_TURN_MILLIS + platform.applyMicros() / 1000.0 : 0;
+        double chanceMillis = platform.syncMillis() + turnMillis;
         if (calls.millis(0.5) > MAX_RATIO * ofTwin.millis(0.5) + chanceMillis) {
             differences.add("higher median");
         }
