@@ -24,7 +24,7 @@ final class ScriptedDriver implements Effect.Visitor {
     private final ScriptedCluster cluster;
     private final Consumer<Input> core;
 
-    /** The cluster id of the configuration that the core reported last. It survives crashes. */
+    /** The cluster id of the configuration that the core reported last. */
     private ClusterId clusterId = ClusterId.NONE;
 
     private @Nullable Configuration configuration;
@@ -49,9 +49,12 @@ final class ScriptedDriver implements Effect.Visitor {
         cluster.send(new InFlight(id, to, clusterId, message), disk);
     }
 
-    /** After its disk was replaced, the server belongs to no cluster. */
-    void wiped() {
+    /** A new process knows only the cluster that its disk names, which the core reports in its first step. */
+    void starting() {
         clusterId = ClusterId.NONE;
+    }
+
+    void wiped() {
         configuration = null;
     }
 

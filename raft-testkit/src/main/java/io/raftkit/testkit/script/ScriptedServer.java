@@ -113,6 +113,7 @@ final class ScriptedServer {
             return;
         }
         status = core.status(0);
+        driver.starting();
         step(new Input.Tick());
     }
 
