@@ -80,10 +80,10 @@ final class QuorumInvariants {
                 .allMatch(term -> term == status.term());
         SafetyInvariants.require(
                 isOfItsTerm, () -> status.id() + " commits " + index + " of an earlier term by counting");
-        // One sync can commit a configuration, and then further entries by the majority of the next one.
+        // One sync can commit the entry that a change waits for, and further entries by the next configuration.
+        long awaited = Math.max(before.commitIndex() + 1, before.configurationIndex());
         boolean isByNext = before.configurationIndex() < status.configurationIndex()
-                && holds(configuration, has(Math.min(index, before.configurationIndex()), status, disk))
-                && before.commitIndex() < before.configurationIndex()
+                && holds(configuration, has(awaited, status, disk))
                 && holds(status.configuration(), has(index, status, disk));
         SafetyInvariants.require(
                 isByNext || holds(configuration, has(index, status, disk)),
