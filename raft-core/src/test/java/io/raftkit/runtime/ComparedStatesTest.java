@@ -3,6 +3,7 @@ package io.raftkit.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkit.Administration;
 import io.raftkit.RaftNode;
 import io.raftkit.RaftNodeBuilder;
 import io.raftkit.consensus.Message;
@@ -14,6 +15,7 @@ import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.model.Risk;
+import io.raftkit.model.Suffrage;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.Transport;
@@ -254,6 +256,26 @@ class ComparedStatesTest {
         assertThat(health("n1").reason())
                 .containsPattern("at entry \\d+: \\[n1] against \\[n2, n3]")
                 .contains("'raftkit member rebuild n1'");
+    }
+
+    /** The observer stops, so that the survey still waits for its hash when the removal arrives. */
+    @ParameterizedTest
+    @ValueSource(ints = {600, 800, 1000, 1200, 1400, 1600})
+    void aLeaderThatIsRemovedDuringATieIsNotOutvotedByTheRemainingVoter(int millisUntilRemoval) {
+        startAll((id, node) -> node);
+        Administration leader = cluster.node("n1").administration();
+        cluster.get(leader.changeMembers(members ->
+                members.with(members.member(NodeId.of("n3")).orElseThrow().with(Suffrage.OBSERVER))));
+        sumOf("n2").sum = 1_000_000;
+        cluster.get(cluster.node("n1").propose(Bytes.utf8("add")));
+        cluster.pass(Duration.ofMillis(millisUntilRemoval));
+        cluster.stop("n3");
+        cluster.get(leader.changeMembers(members -> members.without(NodeId.of("n1"))));
+        cluster.pass(Duration.ofSeconds(10));
+
+        assertThat(cluster.node("n1").gauges().differences())
+                .isNotEmpty()
+                .allMatch(difference -> difference.description().contains("no majority"));
     }
 
     @ParameterizedTest

@@ -87,6 +87,7 @@ final class DivergenceVote {
         if (ours == UNKNOWN
                 || checksum == UNKNOWN
                 || isInDoubt
+                || !peers.isMember(difference.node()) // an outdated configuration: see StateSurvey
                 || response.firstIndex() != firstIndex()
                 || response.lastIndex() != index) {
             return List.of();

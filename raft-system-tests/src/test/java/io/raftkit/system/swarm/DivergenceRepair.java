@@ -1,9 +1,11 @@
 package io.raftkit.system.swarm;
 
 import io.raftkit.RaftNode;
+import io.raftkit.model.ReplicaDifference;
 import io.raftkit.model.Risk;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 
 /** What the {@link Operator} does when replicas are reported to differ: "Replicas differ" in OPERATIONS.md. */
 final class DivergenceRepair {
@@ -132,14 +134,14 @@ final class DivergenceRepair {
 
     /** Whether the wrong state had its majority before any mismatch was found. */
     private boolean hadWrongMajority(Replica replica, RaftNode node) {
-        long firstMismatch = node.gauges().differences().get(0).firstIndex();
-        // A single voter may have outvoted this node before further voters were added.
-        var then = replica.group
-                .configurations()
-                .floorEntry(node.gauges().differences().get(0).lastIndex());
-        boolean hadOneVoter = then != null && then.getValue().voters().size() == 1;
+        ReplicaDifference mismatch = node.gauges().differences().get(0);
+        // A single voter is a majority, and may have outvoted this member at any time since the mismatch.
+        var configurations = replica.group.configurations();
+        long since = Objects.requireNonNullElse(configurations.floorKey(mismatch.lastIndex()), 0L);
+        boolean hadOneVoter = configurations.tailMap(since, true).values().stream()
+                .anyMatch(each -> each.voters().size() == 1 && each.concerns(replica.id()));
         int needed = Math.min(
                 hadOneVoter ? 1 : 2, node.status().configuration().voters().size());
-        return swarm.historyOf(replica.group).wrongBefore(firstMismatch) >= needed;
+        return swarm.historyOf(replica.group).wrongBefore(mismatch.firstIndex()) >= needed;
     }
 }
