@@ -20,6 +20,8 @@ import io.raftkit.spi.LogWrite;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.Verifiable;
 import io.raftkit.spi.Verifier;
+import java.io.IOException;
+import java.io.InputStream;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,11 +48,14 @@ class LargeStateTest {
     private final VirtualCluster cluster = new VirtualCluster();
     private final Map<String, Log> logs = new HashMap<>();
     private final Map<String, SnapshotStore> stores = new HashMap<>();
+    private final Map<String, LongText> texts = new HashMap<>();
     private RaftConfig config = RaftConfig.DEFAULTS;
     private OptionalLong usableBytes = OptionalLong.of(10L << 30);
     private boolean isOnDisk;
     private long spareBytes = 10L << 30;
     private long commandNanos;
+    private long restoreNanos;
+    private long callbackNanos;
 
     private final class Log extends OverridableLog {
         CompletableFuture<Void> sync = CompletableFuture.completedFuture(null);
@@ -92,6 +97,12 @@ class LargeStateTest {
             spentNanos += commandNanos;
             return command.isEmpty() ? command : super.apply(context, command);
         }
+
+        @Override
+        public void restore(InputStream source) throws IOException {
+            spentNanos += restoreNanos;
+            super.restore(source);
+        }
     }
 
     private final class Volume implements Verifier, SnapshotRoom.Source {
@@ -114,6 +125,7 @@ class LargeStateTest {
                 (proxy, method, arguments) ->
                         method.getName().equals("verifier") ? new Volume() : method.invoke(memory, arguments));
         LongText text = new LongText();
+        texts.put(id, text);
         return cluster.start(
                 id,
                 builder -> builder.members(
@@ -146,8 +158,10 @@ class LargeStateTest {
 
     private void propose(int bytes, int times) {
         RaftNode leader = cluster.leader();
+        LongText text = Objects.requireNonNull(texts.get(cluster.leaderId()));
         IntStream.range(0, times)
-                .mapToObj(i -> leader.propose(Bytes.utf8("x".repeat(bytes))))
+                .mapToObj(i ->
+                        leader.propose(Bytes.utf8("x".repeat(bytes))).thenRun(() -> text.spentNanos += callbackNanos))
                 .toList()
                 .forEach(cluster::get);
         cluster.pass(VirtualCluster.HEARTBEAT);
@@ -222,6 +236,57 @@ class LargeStateTest {
 
         assertThat(cluster.leader().status().firstIndex() > own + 1).isEqualTo(fetches);
         assertThat(returned.status().snapshotIndex() == last).isEqualTo(fetches);
+    }
+
+    /** A follower misses 12,000 commands of 1.9 ms each: 23 s of replay, and less than 1 MB of log. */
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            # case                               |   state | restored state | its seconds | isKept
+            short absence, no restore measured   | 4000000 |              0 |           0 | true
+            long absence, no restore measured    |  900000 |              0 |           0 | false
+            short absence, fast restore          | 4000000 |        4000000 |           1 | false
+            long absence, slow restore           |  900000 |         900000 |          30 | true
+            slow restore of a state that doubles |  900000 |         460000 |          15 | true
+            fast restore of a far smaller state  | 4000000 |           1000 |           0 | true
+            slow restore of a far smaller state  |  900000 |           1000 |           1 | false
+            """)
+    void theLogIsWeighedAgainstTheMeasuredRestore(String name, int state, int restored, int seconds, boolean isKept) {
+        commandNanos = 1;
+        begin(RaftConfig.builder().trailingBytes(1 << 20), 0);
+        if (restored > 0) {
+            propose(restored / 10, 10);
+            restoreNanos = Duration.ofSeconds(seconds).toNanos();
+            restartFromSnapshots();
+        }
+        propose((state - restored) / 10, 10);
+        long before = snapshot().index();
+        commandNanos = 1_900_000;
+        proposeInTurns(12_000);
+
+        snapshot();
+
+        assertThat(cluster.leader().status().firstIndex() <= before + 1).isEqualTo(isKept);
+    }
+
+    private void restartFromSnapshots() {
+        List<String> running = List.of("n1", "n2");
+        running.forEach(id -> cluster.get(cluster.node(id).snapshot()));
+        running.forEach(cluster::stop);
+        running.forEach(this::start);
+        cluster.awaitLeaderOtherThan("n3");
+    }
+
+    @Test
+    void theCallbacksOfTheLeadersClientsDoNotCountAsReplay() {
+        commandNanos = 1;
+        long before =
+                begin(RaftConfig.builder().trailingBytes(1 << 20), 900_000).index();
+        callbackNanos = 1_900_000;
+        proposeInTurns(12_000);
+
+        snapshot();
+
+        assertThat(cluster.leader().status().firstIndex()).isLessThanOrEqualTo(before + 1);
     }
 
     @Test
