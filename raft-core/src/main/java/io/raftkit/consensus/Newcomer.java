@@ -419,18 +419,19 @@ final class Newcomer extends Role {
                         || !conflicts.compareBackups(server.sender(), configuration.clusterId()))) {
             return this; // the snapshot of this server is not known to be part of that cluster's history
         }
-        if (!isLate && configuration.member(server.self).isEmpty()) {
+        if (isLate) {
+            return this;
+        }
+        if (configuration.names(server.self, server.incarnation)) { // perhaps only as an outgoing voter
+            boolean isFirst = response.index() == server.log.lastIndex() + 1;
+            return isFirst && mayBootstrap() ? bootstrap(configuration) : admitted(configuration, response.index());
+        }
+        if (configuration.member(server.self).isEmpty()) {
             excludedFrom(configuration);
-        }
-        if (isLate || known.equals(Incarnation.UNKNOWN)) {
-            return this;
-        }
-        if (!known.equals(server.incarnation)) {
+        } else if (!known.equals(Incarnation.UNKNOWN)) {
             lostData(known);
-            return this;
         }
-        boolean isFirst = response.index() == server.log.lastIndex() + 1;
-        return isFirst && mayBootstrap() ? bootstrap(configuration) : admitted(configuration, response.index());
+        return this;
     }
 
     /** Reports once that the others have a cluster without this server, unless it has asked to join. */
