@@ -100,11 +100,12 @@ record Maps(PersistentMap<Key, Value> values, PersistentMap<Due, Boolean> due) {
     /** The entries of a map: names, expiry times and values. */
     Bytes entries(String map) {
         return Messages.write(target -> {
-            for (Map.Entry<Key, Value> entry : values) {
-                if (entry.getKey().map.equals(map)) {
-                    target.writeUTF(entry.getKey().name);
-                    write(entry.getValue(), target);
+            for (Map.Entry<Key, Value> entry : values.from(new Key(map, ""))) {
+                if (!entry.getKey().map.equals(map)) {
+                    break;
                 }
+                target.writeUTF(entry.getKey().name);
+                write(entry.getValue(), target);
             }
         });
     }
