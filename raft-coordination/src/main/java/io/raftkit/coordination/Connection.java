@@ -1,6 +1,5 @@
 package io.raftkit.coordination;
 
-import io.raftkit.RaftAccess;
 import io.raftkit.Session;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.OverloadedException;
@@ -117,7 +116,7 @@ final class Connection {
      */
     private volatile boolean isEnded;
 
-    private Connection(RaftAccess access, Session session, Duration sessionTimeout) {
+    private Connection(SharedEvents access, Session session, Duration sessionTimeout) {
         this.link = access.sessions();
         this.session = session;
         this.watchedAt = link.clocks();
@@ -125,7 +124,7 @@ final class Connection {
         this.grants = new GrantWatch(access, session, sessionTimeout, this);
     }
 
-    static Connection begin(RaftAccess access, Session session, Duration sessionTimeout) {
+    static Connection begin(SharedEvents access, Session session, Duration sessionTimeout) {
         Connection connection = new Connection(access, session, sessionTimeout);
         connection.grants.begin();
         var unused = session.ended().thenRun(connection::ended);

@@ -35,6 +35,7 @@ final class Connections {
     record Request(CompletableFuture<?> answer, int bytes, boolean waits, Consumer<Connection> send) {}
 
     private final RaftAccess access;
+    private final SharedEvents events;
     private final Duration sessionTimeout;
 
     // Guarded by this object, which is never held while a request is sent or completed.
@@ -52,8 +53,9 @@ final class Connections {
     /** Whether a thread is draining the queue. New requests must not overtake the request that it is sending. */
     private boolean isAdvancing;
 
-    Connections(RaftAccess access, Duration sessionTimeout) {
+    Connections(RaftAccess access, SharedEvents events, Duration sessionTimeout) {
         this.access = access;
+        this.events = events;
         this.sessionTimeout = sessionTimeout;
     }
 
@@ -169,7 +171,7 @@ final class Connections {
     }
 
     private void opened(Session session) {
-        Connection begun = Connection.begin(access, session, sessionTimeout);
+        Connection begun = Connection.begin(events, session, sessionTimeout);
         synchronized (this) {
             if (!isClosed) {
                 present = begun;

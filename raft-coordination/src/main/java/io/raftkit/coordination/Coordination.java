@@ -57,9 +57,9 @@ import org.slf4j.LoggerFactory;
  * there, a blocking method throws {@link IllegalStateException}, and so do {@code get} and {@code join}.
  *
  * <p>A session holds or waits for at most 100,000 locks, and a cluster has at most 100,000 leases. Every process
- * receives an event for each release and each change of a map. Plan for this traffic if you have hundreds of processes.
- * While it holds or waits for locks, a process also checks which locks it holds three times per session timeout. Leader
- * tasks and callbacks of {@code lost()} may block.
+ * receives an event for each release and each change of a map, once for all its listeners. Plan for this traffic if you
+ * have hundreds of processes. While it holds or waits for locks, a process also checks which locks it holds three times
+ * per session timeout. Leader tasks and callbacks of {@code lost()} may block.
  */
 public final class Coordination implements AutoCloseable {
     private static final Duration DEFAULT_SESSION_TIMEOUT = Duration.ofSeconds(10);
@@ -74,6 +74,7 @@ public final class Coordination implements AutoCloseable {
 
     final LeaseHolders holders = new LeaseHolders();
     private final RaftAccess access;
+    private final SharedEvents events;
     private final Duration sessionTimeout;
     private final @Nullable RaftServer server;
     private final Connections connections;
@@ -95,7 +96,8 @@ public final class Coordination implements AutoCloseable {
         this.access = access;
         this.server = server;
         this.sessionTimeout = sessionTimeout;
-        this.connections = new Connections(access, sessionTimeout);
+        this.events = new SharedEvents(access);
+        this.connections = new Connections(access, events, sessionTimeout);
         this.expiry = new Expiry(this, access.sessions());
         this.leaseWatch = new LeaseWatch(this);
     }
@@ -287,6 +289,10 @@ public final class Coordination implements AutoCloseable {
 
     RaftAccess access() {
         return access;
+    }
+
+    SharedEvents events() {
+        return events;
     }
 
     ReentrantFencedLock.Holds holds() {

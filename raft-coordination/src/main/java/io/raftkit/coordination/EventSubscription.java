@@ -4,6 +4,7 @@ import io.raftkit.Consistency;
 import io.raftkit.RaftAccess;
 import io.raftkit.error.EventsDroppedException;
 import io.raftkit.error.NodeStoppedException;
+import io.raftkit.error.RaftException;
 import io.raftkit.error.ResultTooLongException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Published;
@@ -22,6 +23,7 @@ import org.slf4j.LoggerFactory;
 final class EventSubscription {
     private static final Logger LOG = LoggerFactory.getLogger(EventSubscription.class);
     private static final Duration DELAY = Duration.ofMillis(200);
+    private static final Duration LONGEST_DELAY = Duration.ofSeconds(30);
 
     private final RaftAccess access;
     private final Bytes query;
@@ -62,19 +64,45 @@ final class EventSubscription {
             } else if (Failures.cause(failure) instanceof ResultTooLongException tooLong) {
                 read(Consistency.atLeast(tooLong.index()));
             } else {
-                later(failure, () -> follow(index));
+                later(failure, DELAY, () -> follow(index));
             }
         });
     }
 
     /** Queries the state, delivers the answer, and then follows the events after the answer's index. */
     void read(Consistency consistency) {
+        read(consistency, Duration.ZERO);
+    }
+
+    /**
+     * A failure that a retry does not cure, such as an answer that is too long for a client, doubles the pause: each
+     * attempt may cost the server as much as a successful one.
+     *
+     * @param backoff the pause after the latest such failure; zero if there was none
+     */
+    private void read(Consistency consistency, Duration backoff) {
+        if (isClosed) {
+            return;
+        }
         var unused = access.read(query, consistency).whenComplete((answer, failure) -> {
             if (failure == null) {
+                if (!backoff.isZero()) {
+                    LOG.info("can read {} again", Messages.subject(query));
+                }
                 take(state, answer.result());
                 follow(answer.index());
+            } else if (Failures.cause(failure) instanceof RaftException e && e.retry() == RaftException.Retry.NEVER) {
+                if (backoff.isZero() && !isClosed) {
+                    LOG.warn(
+                            "cannot read {}, and reports no changes until a later attempt succeeds: {}",
+                            Messages.subject(query),
+                            e.getMessage());
+                }
+                Duration doubled = backoff.isZero() ? DELAY : backoff.multipliedBy(2);
+                Duration pause = doubled.compareTo(LONGEST_DELAY) < 0 ? doubled : LONGEST_DELAY;
+                later(failure, pause, () -> read(consistency, pause));
             } else {
-                later(failure, () -> read(consistency));
+                later(failure, DELAY, () -> read(consistency, backoff));
             }
         });
     }
@@ -99,10 +127,10 @@ final class EventSubscription {
         return failures.get();
     }
 
-    private void later(Throwable failure, Runnable action) {
+    private void later(Throwable failure, Duration delay, Runnable action) {
         failures.incrementAndGet();
         if (!isClosed && !(Failures.cause(failure) instanceof NodeStoppedException)) {
-            access.sessions().schedule(DELAY, action);
+            access.sessions().schedule(delay, action);
         }
     }
 

@@ -52,7 +52,7 @@ final class LeaseWatch {
             isStarted = true;
         }
         EventSubscription news =
-                new EventSubscription(coordination.access(), Messages.queryLeases(), this::heard, event -> {
+                new EventSubscription(coordination.events(), Messages.queryLeases(), this::heard, event -> {
                     if (event.at(0) == Messages.LEASED) {
                         heard(event.slice(1));
                     }

@@ -6,6 +6,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -227,6 +228,19 @@ final class Messages {
         return encode(QUERY_MAP, target -> target.writeUTF(map));
     }
 
+    /** Names, for the log, the part of the state that the query of an {@link EventSubscription} asks for. */
+    static String subject(Bytes query) {
+        try (DataInputStream source = read(query)) {
+            return switch (source.readByte()) {
+                case QUERY_MAP -> "the map " + source.readUTF();
+                case QUERY_LEASES -> "the leases";
+                default -> "the locks of this process";
+            };
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /** The event for a map entry that was changed or removed. */
     static Bytes changed(Maps.Key key, Maps.@Nullable Value value) {
         return encode(CHANGED, target -> {
@@ -236,6 +250,11 @@ final class Messages {
                 Maps.write(value, target);
             }
         });
+    }
+
+    /** The bytes with which each event of {@link #changed} for this map begins. */
+    static Bytes changesOf(String map) {
+        return encode(CHANGED, target -> target.writeUTF(map));
     }
 
     private static void writeKey(DataOutputStream target, Maps.Key key) throws IOException {

@@ -330,11 +330,17 @@ public final class ReplicatedMap<V> {
         }
     }
 
-    /** Passes all current values to a listener, perhaps in this thread before it returns, and then each change. */
+    /**
+     * Passes all current values to a listener, perhaps in this thread before it returns, and then each change.
+     *
+     * <p>A client cannot read a map of more than 32 MiB. If a listener must read such a map, at its start or after it
+     * has missed changes, it logs a warning and receives nothing until the map is smaller. It tries again after pauses
+     * that grow to 30 s.
+     */
     public Subscription listen(Listener<V> listener) {
         Copy copy = new Copy(listener);
         EventSubscription subscription =
-                new EventSubscription(coordination.access(), Messages.queryMap(name), copy::takeState, copy::takeEvent);
+                new EventSubscription(coordination.events(), Messages.queryMap(name), copy::takeState, copy::takeEvent);
         subscription.read(Consistency.LINEARIZABLE);
         return coordination.subscribe(subscription);
     }
@@ -342,6 +348,7 @@ public final class ReplicatedMap<V> {
     /** The map's content as last reported to a listener. */
     private final class Copy {
         private final Listener<V> listener;
+        private final Bytes prefix = Messages.changesOf(name);
         private Map<String, Maps.Value> known = new TreeMap<>();
 
         Copy(Listener<V> listener) {
@@ -368,10 +375,13 @@ public final class ReplicatedMap<V> {
         }
 
         void takeEvent(Bytes event) {
-            try (DataInputStream source = Messages.read(event)) {
-                if (source.readByte() == Messages.CHANGED && source.readUTF().equals(name)) {
-                    changed(source.readUTF(), source.readBoolean() ? Maps.readValue(source) : null);
-                }
+            // Every listener sees the events of all maps, so those of other maps are not decoded.
+            if (event.length() < prefix.length()
+                    || !event.slice(0, prefix.length()).equals(prefix)) {
+                return;
+            }
+            try (DataInputStream source = Messages.read(event.slice(prefix.length()))) {
+                changed(source.readUTF(), source.readBoolean() ? Maps.readValue(source) : null);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

@@ -15,10 +15,13 @@ import io.raftkit.testkit.contract.LoopbackPorts;
 import io.raftkit.typed.Codec;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -50,6 +53,44 @@ class OverClientIT {
             there.counter("n").addAndGet(5);
             assertThat(here.counter("n").get()).isEqualTo(5);
             assertThat(port.port()).isPositive();
+        }
+    }
+
+    /** The listeners begin while the value changes, and the port is closed for a part of the changes. */
+    @Test
+    void listenersHearEachChangeOnceAcrossAReconnect() throws InterruptedException {
+        String address = "127.0.0.1:" + LoopbackPorts.next();
+        List<List<Integer>> heard = new ArrayList<>();
+        try (TestCluster<?> cluster = TestCluster.start(1, Coordination::stateMachine);
+                RaftClient client = RaftClient.connect("n1=" + address);
+                Coordination writer = Coordination.on(cluster.leader());
+                Coordination reader = Coordination.on(client)) {
+            ReplicatedMap<String> map = writer.map("m", Codec.TEXT);
+            for (int value = 0; value < 150; ) {
+                try (ClientPort port = ClientPort.open(cluster.leader(), address)) {
+                    assertThat(address).endsWith(":" + port.port());
+                    for (int i = 0; i < 40; i++) {
+                        List<Integer> values = new CopyOnWriteArrayList<>();
+                        heard.add(values);
+                        reader.map("m", Codec.TEXT)
+                                .listen((key, text) -> values.add(Integer.valueOf(text.orElseThrow())));
+                        map.put("x", Integer.toString(++value));
+                    }
+                    int last = value;
+                    Eventually.holds(
+                            "all listeners have heard " + last,
+                            () -> heard.stream().allMatch(values -> values.contains(last)));
+                    for (List<Integer> values : heard) {
+                        assertThat(values)
+                                .isEqualTo(IntStream.rangeClosed(values.get(0), last)
+                                        .boxed()
+                                        .toList());
+                    }
+                }
+                for (int i = 0; i < 10; i++) {
+                    map.put("x", Integer.toString(++value));
+                }
+            }
         }
     }
 
