@@ -24,9 +24,10 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applications on three machines that fail in every way use a leadership, a semaphore and a counter. With an odd seed,
- * a read-write lock takes the place of the semaphore, and the applications revoke each other's locks. In the end, the
- * cluster is recovered from a machine that does not know the last holders.
+ * Applications on three machines that fail in every way use a leadership, a semaphore, a counter, and maps with {@link
+ * SimulatedListeners listeners}. With an odd seed, a read-write lock takes the place of the semaphore, and the
+ * applications revoke each other's locks. In the end, the cluster is recovered from a machine that does not know the
+ * last holders.
  */
 @SuppressWarnings("deprecation") // only a machine that leads hands over
 public final class CoordinationSimulation implements LongConsumer {
@@ -54,6 +55,7 @@ public final class CoordinationSimulation implements LongConsumer {
         private final Set<Held> lost = new HashSet<>();
         private final Map<String, Long> frozenUntil = new HashMap<>();
         private final Map<String, Integer> turns = new HashMap<>();
+        private SimulatedListeners listeners;
         private String violation = "";
         private long highestToken;
         private long highestTableToken;
@@ -65,6 +67,7 @@ public final class CoordinationSimulation implements LongConsumer {
         Run(long seed) {
             this.seed = seed;
             this.machines = new Machines(seed);
+            this.listeners = new SimulatedListeners(machines, this::violated);
         }
 
         void run() {
@@ -81,6 +84,7 @@ public final class CoordinationSimulation implements LongConsumer {
             endApplications(machines.all.get(0));
 
             isOver = false;
+            listeners = new SimulatedListeners(machines, this::violated);
             machines.all.forEach(this::runApplication);
             Machines.Machine survivor = machines.any();
             recoverFromALogThatLagged(survivor);
@@ -170,7 +174,9 @@ public final class CoordinationSimulation implements LongConsumer {
         /** Nothing of what the applications have used is left in the state of a machine. */
         private void endApplications(Machines.Machine machine) {
             isOver = true;
+            listeners.stopWriting();
             machines.pass(TIMEOUT.multipliedBy(4));
+            listeners.end(Coordination.on(machine.node()), this::await);
             long counted =
                     machines.get(Coordination.on(machine.node()).counter("n").getAsync());
             if (counted < added || counted > proposed) {
@@ -194,6 +200,7 @@ public final class CoordinationSimulation implements LongConsumer {
             machines.all.forEach(Machines.Machine::crash);
             machines.pass(OUTAGE);
             added = 0; // the survivor does not know all
+            listeners = new SimulatedListeners(machines, this::violated);
             survivor.recover();
             survivor.start();
             awaitTurns(List.of(survivor));
@@ -232,7 +239,12 @@ public final class CoordinationSimulation implements LongConsumer {
         }
 
         private void runApplication(Machines.Machine machine) {
-            Coordination coordination = Coordination.on(machine.node(), TIMEOUT);
+            Tap tap = listeners.tap(machine);
+            Coordination coordination = Coordination.on(tap, TIMEOUT);
+            listeners.run(machine, coordination, tap);
+            if (seed % 4 < 2) {
+                var unused = coordination.leases(); // one more subscription
+            }
             for (int i = 0; i < PERMITS; i++) {
                 useForever(machine, "file", coordination.leadership("file").lock(), 1);
                 if (seed % 2 == 0) {

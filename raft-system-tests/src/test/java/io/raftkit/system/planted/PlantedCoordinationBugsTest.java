@@ -13,7 +13,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Tag("planted") // runs in a JVM of its own
 @Tag("full")
 class PlantedCoordinationBugsTest {
-    private final PlantedBugs bugs = new PlantedBugs(PlantedBugs.COORDINATION, CoordinationSimulation.class, 12);
+    private final PlantedBugs bugs = new PlantedBugs(PlantedBugs.COORDINATION, CoordinationSimulation.class, 14);
 
     @TestFactory
     @Execution(ExecutionMode.CONCURRENT)
