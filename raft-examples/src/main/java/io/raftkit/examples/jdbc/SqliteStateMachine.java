@@ -21,6 +21,9 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +49,11 @@ public abstract class SqliteStateMachine implements DurableStateMachine, RiskSou
 
     private static final int SQLITE_CONSTRAINT = 19;
 
+    /** Matches a pragma, except the two that store the application's own numbers in the database. */
+    private static final Predicate<String> IS_SETTING = Pattern.compile(
+                    "(?is)\\s*PRAGMA\\s(?!.*(user_version|application_id)).*")
+            .asMatchPredicate();
+
     private final Path file;
     private final Path scratch;
     private final Connection connection;
@@ -64,8 +72,10 @@ public abstract class SqliteStateMachine implements DurableStateMachine, RiskSou
     /**
      * Opens the database in a directory. Creates both if necessary, and keeps existing data.
      *
-     * @param schema statements that create the tables of the application's first version unless they exist. Make later
-     *     changes in {@code apply}, once {@code ApplyContext.applicationVersion} allows them
+     * @param schema statements that create the tables of the application's first version unless they exist. They run
+     *     only when a new or imported database is first opened, so that they cannot undo a migration. Make later changes
+     *     in {@code apply}, once {@code ApplyContext.applicationVersion} allows them. Pragmas that configure the
+     *     connection, such as {@code PRAGMA foreign_keys = ON}, run at every start, and must be equal on all servers
      */
     protected SqliteStateMachine(Path directory, String... schema) {
         file = directory.resolve("state.db");
@@ -77,15 +87,26 @@ public abstract class SqliteStateMachine implements DurableStateMachine, RiskSou
             throw new IllegalStateException("cannot open " + file + ": " + e, e);
         }
         try {
+            // SQLite ignores some pragmas inside a transaction.
+            run(connection, Stream.of(schema).filter(IS_SETTING).toArray(String[]::new));
             run(connection, "PRAGMA journal_mode = WAL", "PRAGMA journal_size_limit = 33554432");
             run(connection, "PRAGMA synchronous = FULL", "PRAGMA fullfsync = ON", "BEGIN IMMEDIATE");
-            run(connection, "CREATE TABLE IF NOT EXISTS raft_position (id INTEGER PRIMARY KEY, position BLOB)");
-            run(connection, schema);
+            if (!wasOpened(connection)) {
+                run(connection, "CREATE TABLE raft_position (id INTEGER PRIMARY KEY, position BLOB)");
+                run(connection, Stream.of(schema).filter(IS_SETTING.negate()).toArray(String[]::new));
+            }
             run(connection, "COMMIT", "BEGIN IMMEDIATE"); // keeps other writers out
             deleteFilesIn(scratch);
         } catch (SQLException | IOException e) {
             disconnect(connection);
             throw new IllegalStateException("cannot open " + file + ": " + e, e);
+        }
+    }
+
+    private static boolean wasOpened(Connection db) throws SQLException {
+        try (Statement select = db.createStatement();
+                ResultSet row = select.executeQuery("SELECT 1 FROM sqlite_master WHERE name = 'raft_position'")) {
+            return row.next();
         }
     }
 

@@ -13,17 +13,25 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks errors and imports, which the contract does not cause. */
+/** Checks errors, imports and migrations, which the contract does not cause. */
 class SqliteStateMachineTest {
     private static final Bytes FIRST = Bytes.utf8("first");
     private static final Bytes SECOND = Bytes.utf8("second");
 
     /** Violates the constraint, and makes SQLite roll back as it may after an I/O error. */
     private static final String ROLLS_BACK = "INSERT OR ROLLBACK INTO account VALUES ('eve', -1)";
+
+    private static final String KEYS = "PRAGMA foreign_keys = ON";
+    private static final String FIRST_VERSION = "PRAGMA user_version = 1";
+    private static final String ORPHAN = "INSERT INTO purchase VALUES (99)";
 
     private final Path directory;
 
@@ -53,6 +61,33 @@ class SqliteStateMachineTest {
                 run(db, request.slice(4).toUtf8());
             }
             return isSql;
+        }
+    }
+
+    /** Executes each command as SQL, and answers a query with the first value that it selects. */
+    private static final class Shop extends SqliteStateMachine {
+        Shop(Path directory, String pragma) {
+            super(
+                    directory,
+                    pragma,
+                    "CREATE TABLE IF NOT EXISTS customer (id INTEGER PRIMARY KEY, fax TEXT)",
+                    "CREATE INDEX IF NOT EXISTS by_fax ON customer (fax)",
+                    "CREATE TABLE IF NOT EXISTS purchase (customer INTEGER REFERENCES customer ON DELETE CASCADE)");
+        }
+
+        @Override
+        protected Bytes apply(Connection db, ApplyContext context, Bytes command) throws SQLException {
+            run(db, command.toUtf8());
+            return Bytes.utf8("ok");
+        }
+
+        @Override
+        protected Bytes query(Connection db, Bytes query) throws SQLException {
+            try (Statement select = db.createStatement();
+                    ResultSet row = select.executeQuery(query.toUtf8())) {
+                row.next();
+                return Bytes.utf8(row.getString(1));
+            }
         }
     }
 
@@ -147,6 +182,66 @@ class SqliteStateMachineTest {
 
             assertThat(imported.position()).isEqualTo(Bytes.EMPTY);
             assertThat(query(state, "ada")).isEqualTo("5");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void restartDoesNotUndoAMigration(boolean dropsColumn) throws IOException {
+        try (Shop state = new Shop(directory, FIRST_VERSION)) {
+            assertThat(query(state, "PRAGMA user_version")).isEqualTo("1");
+            apply(state, "DROP INDEX by_fax");
+            if (dropsColumn) {
+                apply(state, "ALTER TABLE customer DROP COLUMN fax");
+            }
+            apply(state, "PRAGMA user_version = 2");
+            state.commit(FIRST).finish();
+        }
+
+        try (Shop state = new Shop(directory, FIRST_VERSION)) {
+            assertThat(query(state, "SELECT count(*) FROM pragma_index_list('customer')"))
+                    .isEqualTo("0");
+            assertThat(query(state, "PRAGMA user_version")).isEqualTo("2");
+        }
+    }
+
+    @Test
+    void foreignKeysAreEnforcedAlsoAfterARestoreAndARestart() throws IOException {
+        try (Shop source = new Shop(directory.resolve("source"), KEYS);
+                Shop state = new Shop(directory, KEYS)) {
+            apply(source, "INSERT INTO customer (id) VALUES (1)");
+            apply(source, "INSERT INTO purchase VALUES (1)");
+            assertThat(apply(source, ORPHAN)).isEqualTo("refused");
+
+            state.restore(snapshotOf(source));
+            state.commit(FIRST).finish();
+            assertThat(apply(state, ORPHAN)).isEqualTo("refused");
+        }
+
+        try (Shop state = new Shop(directory, KEYS)) {
+            assertThat(query(state, "SELECT count(*) FROM purchase")).isEqualTo("1");
+            apply(state, "DROP TABLE customer");
+            assertThat(query(state, "SELECT count(*) FROM purchase")).isEqualTo("0");
+        }
+    }
+
+    @Test
+    void foreignKeysAreNotEnforcedWithoutTheirPragma() {
+        try (Shop state = new Shop(directory, FIRST_VERSION)) {
+            assertThat(apply(state, ORPHAN)).isEqualTo("ok");
+        }
+    }
+
+    @Test
+    void importedDatabaseKeepsItsOrphansAndGetsTheMissingTables() throws Exception {
+        Path file = Files.createDirectories(directory).resolve("state.db");
+        try (Connection db = DriverManager.getConnection("jdbc:sqlite:" + file.toUri())) {
+            SqliteStateMachine.run(db, "CREATE TABLE purchase (customer INTEGER REFERENCES customer)", ORPHAN);
+        }
+
+        try (Shop state = new Shop(directory, KEYS)) {
+            assertThat(query(state, "SELECT count(*) FROM purchase")).isEqualTo("1");
+            assertThat(query(state, "SELECT count(*) FROM customer")).isEqualTo("0");
         }
     }
 
