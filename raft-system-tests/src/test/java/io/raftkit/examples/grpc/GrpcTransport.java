@@ -27,13 +27,18 @@ import io.raftkit.spi.Transport;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -55,8 +60,11 @@ public final class GrpcTransport implements Transport {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcTransport.class);
     private static final int MAX_MESSAGE_BYTES = 4 << 20;
 
-    /** gRPC queues without a limit, but a stream is not ready while it has queued this much. */
-    private static final int MAX_QUEUED_BYTES = 8 << 20;
+    /**
+     * gRPC queues without a limit, but a stream is not ready while it has queued this much direct memory. Keep it at
+     * least as large as {@code maxPendingBytes}: a follower forwards that much at once, and never repeats a command.
+     */
+    private static final int MAX_QUEUED_BYTES = 64 << 20;
 
     /** The most messages of a stream that wait for delivery. Beyond that, flow control stops the sender. */
     private static final int MAX_UNDELIVERED = 16;
@@ -75,9 +83,18 @@ public final class GrpcTransport implements Transport {
     private final ScheduledExecutorService events = new ScheduledThreadPoolExecutor(
             1, task -> new Thread(task, "grpc-transport"), new ThreadPoolExecutor.DiscardPolicy());
 
+    /** Looks up names, which can block for seconds. Each peer uses at most one thread. */
+    private final ExecutorService lookups = Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task, "grpc-transport-lookup");
+        thread.setDaemon(true); // close() cannot interrupt a lookup
+        return thread;
+    });
+
     private final Map<NodeId, Stream> outgoing = new ConcurrentHashMap<>();
     private final Map<NodeId, Stream> incoming = new ConcurrentHashMap<>();
     private final Map<Endpoint, ManagedChannel> channels = new HashMap<>();
+    private final Set<Endpoint> resolving = new HashSet<>();
+    private final Set<Endpoint> unresolved = new HashSet<>();
     private List<Endpoint> members = List.of();
     private List<Endpoint> others = List.of();
     private ClusterId cluster = ClusterId.NONE;
@@ -148,7 +165,10 @@ public final class GrpcTransport implements Transport {
     @Override
     public void close() {
         isClosed = true;
-        events.execute(() -> channels.values().forEach(ManagedChannel::shutdownNow));
+        events.execute(() -> {
+            channels.values().forEach(ManagedChannel::shutdownNow);
+            lookups.shutdown();
+        });
         try {
             Server started = server;
             if (started != null) {
@@ -165,18 +185,50 @@ public final class GrpcTransport implements Transport {
     /** Closes the channels to outdated addresses, and opens the missing ones. */
     private void redial() {
         channels.forEach((peer, channel) -> {
-            if (!members.contains(peer) && !others.contains(peer)) {
+            if (!isKnown(peer)) {
                 channel.shutdownNow();
             }
         });
+        unresolved.removeIf(peer -> !isKnown(peer));
         members.forEach(this::dial);
         others.stream().filter(other -> wanted.contains(other.id())).forEach(this::dial);
         wanted.clear();
     }
 
-    /** Each attempt has a new channel, because a channel that has failed waits up to two minutes to reconnect. */
+    private boolean isKnown(Endpoint peer) {
+        return members.contains(peer) || others.contains(peer);
+    }
+
+    /** Looks the name up first, because gRPC logs a stack trace for each channel whose name does not resolve. */
     private void dial(Endpoint peer) {
-        if (isClosed || peer.id().value().equals(self) || channels.containsKey(peer)) {
+        if (isClosed || peer.id().value().equals(self) || channels.containsKey(peer) || !resolving.add(peer)) {
+            return;
+        }
+        lookups.execute(() -> {
+            boolean isResolved = resolves(peer);
+            events.execute(() -> {
+                resolving.remove(peer);
+                if (isResolved) {
+                    unresolved.remove(peer);
+                    connect(peer);
+                } else if (unresolved.add(peer)) {
+                    LOG.warn("{} cannot resolve the name of {}, and keeps trying", self, peer);
+                }
+            });
+        });
+    }
+
+    private static boolean resolves(Endpoint peer) {
+        try {
+            return InetAddress.getAllByName(peer.address().replaceFirst(":\\d+$", "")).length > 0;
+        } catch (UnknownHostException e) {
+            return false;
+        }
+    }
+
+    /** Each attempt has a new channel, because a channel that has failed waits up to two minutes to reconnect. */
+    private void connect(Endpoint peer) {
+        if (isClosed || !isKnown(peer)) {
             return;
         }
         ManagedChannel channel;
