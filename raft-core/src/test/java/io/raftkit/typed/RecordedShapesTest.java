@@ -27,7 +27,8 @@ class RecordedShapesTest extends DepositVersions {
             cluster.get(cluster.node("n3").snapshot());
         }
 
-        assertThatThrownBy(() -> restart("n3", RENAMED, declared)).hasMessageContainingAll("amount", "cents", "@Json");
+        assertThatThrownBy(() -> restart("n3", RENAMED, declared))
+                .hasMessageContainingAll("amount", "cents", "@Json", "declares version " + declared);
 
         propose("n1", PLAIN, new Plain.Deposit(1));
         start("n3", PLAIN, 1);
@@ -42,7 +43,8 @@ class RecordedShapesTest extends DepositVersions {
 
         join(RENAMED, 2);
 
-        assertThat(cluster.node("n4").failure().orElseThrow()).hasMessageContainingAll("amount", "cents");
+        assertThat(cluster.node("n4").failure().orElseThrow())
+                .hasMessageContainingAll("amount", "cents", "declares version 2");
         assertAllHave(100);
     }
 

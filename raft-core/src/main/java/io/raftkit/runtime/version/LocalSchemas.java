@@ -218,10 +218,11 @@ public final class LocalSchemas {
         return recorded.version() <= declaration.version();
     }
 
-    private static void refuse(List<String> conflicts, String what, String advice) {
+    private void refuse(List<String> conflicts, String what, String advice) {
         if (!conflicts.isEmpty()) {
-            throw new InvalidRequestException("this application would misread " + what + ": "
-                    + String.join("; ", new LinkedHashSet<>(conflicts)) + ". Nothing is lost. " + advice);
+            throw new InvalidRequestException(
+                    "this application declares version " + declaration.version() + ", and would misread " + what + ": "
+                            + String.join("; ", new LinkedHashSet<>(conflicts)) + ". Nothing is lost. " + advice);
         }
     }
 
