@@ -46,8 +46,11 @@ public interface RaftAccess {
      * }</pre>
      *
      * <p>Each server keeps the latest 16 MiB of events. The future fails with {@link EventsDroppedException} if it no
-     * longer has all those after {@code index}: read the state, and follow from there. Cancel the future to stop
-     * waiting.
+     * longer has all those after {@code index}: read the state, and follow from there.
+     *
+     * <p>At most 10,000 calls wait at one node, or fewer if its host is short of memory. Further calls fail with
+     * {@code OverloadedException}. To stop waiting, cancel the future that this method has returned. Cancelling a
+     * future that was derived from it, as by {@code thenApply}, leaves the call waiting until the next event.
      *
      * <p>If the node stops making progress, the future fails within five election timeouts, and the message is the
      * reason from the node's health. It fails with {@code NotLeaderException} if the node is partitioned or not a

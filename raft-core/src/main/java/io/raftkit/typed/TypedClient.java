@@ -39,7 +39,12 @@ public final class TypedClient<C, Q, R> implements AutoCloseable {
         this.sessions = sessions;
     }
 
-    /** Proposes a command. See {@link Session#propose}. */
+    /**
+     * Proposes a command. See {@link Session#propose}.
+     *
+     * @throws IllegalArgumentException if the command cannot be encoded, or is too long for {@link Session#propose}.
+     *     This method and the others that take a command then throw, instead of returning a failed future
+     */
     public CompletableFuture<R> propose(C command) {
         Bytes encoded = protocol.command(command);
         return result(sessions.submit(encoded, null, (session, waited) -> session.propose(encoded)));
