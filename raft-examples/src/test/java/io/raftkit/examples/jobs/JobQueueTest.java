@@ -3,6 +3,7 @@ package io.raftkit.examples.jobs;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.testkit.contract.StateMachineContract;
+import java.util.List;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;
 
@@ -21,6 +22,15 @@ public class JobQueueTest extends StateMachineContract {
             default -> new Jobs.Take(random.nextInt(600_000));
         };
         return Jobs.PROTOCOL.command(command);
+    }
+
+    @Override
+    protected Bytes anyCommandAfter(RandomGenerator random, List<Bytes> results) {
+        Jobs.Answer last = results.isEmpty() ? null : Jobs.PROTOCOL.result(results.get(results.size() - 1));
+        if (last instanceof Jobs.Ticket ticket && random.nextBoolean()) {
+            return Jobs.PROTOCOL.command(new Jobs.Finish(ticket.id()));
+        }
+        return anyCommand(random);
     }
 
     @Override

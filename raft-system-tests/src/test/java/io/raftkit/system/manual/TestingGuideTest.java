@@ -60,6 +60,18 @@ class TestingGuideTest {
                 .allMatch(withoutIndentation(source)::contains);
     }
 
+    @Test
+    void generatorThatUsesResultsIsThatOfTheJobQueue() throws IOException {
+        String page = Files.readString(Path.of("../docs/guides/TESTING.md"));
+        String source =
+                Files.readString(Path.of("../raft-examples/src/test/java/io/raftkit/examples/jobs/JobQueueTest.java"));
+
+        assertThat(LISTING.matcher(page).results().map(listing -> withoutIndentation(listing.group(1))))
+                .filteredOn(listing -> listing.contains("anyCommandAfter"))
+                .hasSize(1)
+                .allMatch(withoutIndentation(source)::contains);
+    }
+
     private static String withoutIndentation(String code) {
         return code.replaceAll("(?m)^ +", "");
     }

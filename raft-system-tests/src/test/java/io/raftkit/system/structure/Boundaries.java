@@ -143,6 +143,7 @@ public final class Boundaries {
                     "raft-testkit",
                     Set.of(
                             "runtime.SkippingLoops",
+                            "runtime.TypedCommand",
                             "consensus.CommandStamp",
                             "consensus.CoreSettings",
                             "consensus.Effect",

@@ -85,20 +85,6 @@ record CommandLog(long seed, List<Entry> entries, List<Bytes> queries) {
         }
     }
 
-    /**
-     * Generates {@code length} random commands, and as many queries.
-     *
-     * @param applicationVersion the version that all members declare after the first third of the commands
-     */
-    static CommandLog draw(
-            long seed,
-            int length,
-            int applicationVersion,
-            Function<RandomGenerator, Bytes> commands,
-            Function<RandomGenerator, Bytes> queries) {
-        return new Source(seed, applicationVersion, commands, queries).next(length, length / 3);
-    }
-
     /** Generates a random log in parts, each of which continues the one before. */
     static final class Source {
         private final long seed;
@@ -127,6 +113,11 @@ record CommandLog(long seed, List<Entry> entries, List<Bytes> queries) {
 
         /** The next {@code length} commands, of which the first {@code unversioned} have application version 0. */
         CommandLog next(int length, int unversioned) {
+            return next(length, unversioned, entry -> {});
+        }
+
+        /** Like {@link #next(int, int)}, and passes each entry to {@code drawn} before it draws the next. */
+        CommandLog next(int length, int unversioned, Consumer<Entry> drawn) {
             List<Entry> entries = new ArrayList<>();
             List<Bytes> asked = new ArrayList<>();
             for (int i = 0; i < length; i++) {
@@ -143,6 +134,7 @@ record CommandLog(long seed, List<Entry> entries, List<Bytes> queries) {
                 }
                 last = advance(sessions[client], i < unversioned ? 0 : applicationVersion);
                 entries.add(new Entry(ended, last, commands.apply(random)));
+                drawn.accept(entries.get(i));
                 asked.add(queries.apply(random));
             }
             return new CommandLog(seed, entries, asked);

@@ -132,7 +132,7 @@ public abstract class DurableStateMachineContract extends StateMachineContract {
     }
 
     final CommandLog log(long seed, int length) {
-        return CommandLog.draw(seed, length, applicationVersion(), this::anyCommand, this::anyQuery);
+        return draw(seed, length);
     }
 
     private StateOnDisk state(Path directory) {

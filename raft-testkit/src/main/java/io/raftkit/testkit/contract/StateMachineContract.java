@@ -34,6 +34,9 @@ import org.junit.jupiter.api.Test;
  * captures change nothing. A capture must keep its state while later commands are applied, and a restored instance must
  * continue like the original. A full disk or a damaged snapshot must cause an error. If results use
  * {@code JsonCodec}, it must be able to encode each one that is not null.
+ *
+ * <p>A run that passes lists under "Not checked" each kind of typed command that was never generated, or never changed
+ * the state. For a state on disk, it lists those that never changed the answer of a query.
  */
 public abstract class StateMachineContract extends RunnerCheck {
     private static final Guarantee DETERMINISTIC =
@@ -67,6 +70,17 @@ public abstract class StateMachineContract extends RunnerCheck {
 
     /** A valid command. Over time, return every kind; use no other source of randomness than {@code random}. */
     protected abstract Bytes anyCommand(RandomGenerator random);
+
+    /**
+     * The next command, given the results of all commands before it, oldest first. Override this method if a command
+     * needs a value that the state machine has returned, such as an id. By default, it calls {@link #anyCommand}.
+     *
+     * <p>The results include those of timers. Some tests apply the commands to another state, in which the id is
+     * unknown, as it can be for a client.
+     */
+    protected Bytes anyCommandAfter(RandomGenerator random, List<Bytes> results) {
+        return anyCommand(random);
+    }
 
     /** A valid query. Over time, return every kind; use no other source of randomness than {@code random}. */
     protected abstract Bytes anyQuery(RandomGenerator random);
@@ -153,6 +167,19 @@ public abstract class StateMachineContract extends RunnerCheck {
         });
         if (!capturesHoldSystemTimes()) {
             TimeChecks.checkNoSystemTime(draw(1), this::machine);
+        }
+        reportCommandsWithoutEffect();
+    }
+
+    private void reportCommandsWithoutEffect() {
+        // The captures of a state on disk can differ although the state is the same: they may hold its position.
+        boolean comparesCaptures = !(this instanceof DurableStateMachineContract) && !capturesHoldSystemTimes();
+        CommandEffects effects = new CommandEffects(this::create, comparesCaptures);
+        try {
+            forEachLog(effects::observe);
+            gapsOfAdapter.addAll(effects.gaps());
+        } catch (AssertionError | RuntimeException e) { // a report must not fail the test
+            gapsOfAdapter.add("whether each kind of command changes the state: " + e);
         }
     }
 
@@ -453,7 +480,14 @@ public abstract class StateMachineContract extends RunnerCheck {
     }
 
     private CommandLog draw(long seed) {
-        return CommandLog.draw(seed, commands(), applicationVersion(), this::anyCommand, this::anyQuery);
+        return draw(seed, commands());
+    }
+
+    final CommandLog draw(long seed, int length) {
+        EarlierResults results = new EarlierResults(this::machine);
+        return new CommandLog.Source(
+                        seed, applicationVersion(), random -> anyCommandAfter(random, results), this::anyQuery)
+                .next(length, length / 3, results::follow);
     }
 
     private StateMachineUnderTest machine() {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /** A state machine under test. Keeps a copy of every result, to detect results that change afterwards. */
@@ -39,6 +40,15 @@ final class StateMachineUnderTest {
 
     /** Applies commands, and returns for each its result and the events that it has published. */
     List<Bytes> apply(List<CommandLog.Entry> entries) {
+        return apply(entries, StateMachineUnderTest::withEvents);
+    }
+
+    /** Applies a command, and returns only its result. */
+    Bytes resultOf(CommandLog.Entry entry) {
+        return apply(List.of(entry), (result, events) -> result).get(0);
+    }
+
+    private List<Bytes> apply(List<CommandLog.Entry> entries, BiFunction<Bytes, List<Bytes>, Bytes> outcome) {
         List<Bytes> results = new ArrayList<>();
         for (CommandLog.Entry entry : entries) {
             Bytes command = entry.commandFor(machine);
@@ -46,7 +56,7 @@ final class StateMachineUnderTest {
                 List<Bytes> events = new ArrayList<>();
                 Bytes result =
                         encoded(command, () -> entry.applyTo(machine, event -> events.add(watched(command, event))));
-                results.add(withEvents(watched(command, result), events));
+                results.add(outcome.apply(watched(command, result), events));
                 comparedParts.add(comparedPart(command, result));
             } catch (RuntimeException e) {
                 throw RESULTS.violated(

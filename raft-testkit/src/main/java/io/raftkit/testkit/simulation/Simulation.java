@@ -24,7 +24,9 @@ import io.raftkit.testkit.simulation.run.SimulationRun;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -120,6 +122,16 @@ public final class Simulation {
     /** Sets the generator of the commands that clients propose, each within {@link #maxCommandBytes}. */
     public Simulation commands(Function<RandomGenerator, Bytes> commands) {
         systemUnderTest = systemUnderTest.withCommands(commands);
+        return this;
+    }
+
+    /**
+     * Like {@link #commands}, for commands that need a value that the state machine has returned, such as an id. The
+     * generator also gets the results of all commands that have succeeded for a client in this run, oldest first. The
+     * last call of either method counts.
+     */
+    public Simulation commandsAfter(BiFunction<RandomGenerator, List<Bytes>, Bytes> commands) {
+        systemUnderTest = systemUnderTest.withCommandsAfter(commands);
         return this;
     }
 
@@ -252,7 +264,7 @@ public final class Simulation {
     /** Sets how long faults occur; by default the seed decides. The run ends some virtual seconds later. */
     public Simulation duration(Duration duration) {
         if (duration.isNegative() || duration.isZero()) {
-            throw new IllegalArgumentException("the duration must be positive: " + duration);
+            throw new IllegalArgumentException("the duration must be positive: " + duration.toMillis() + " ms");
         }
         return plan(plan -> plan.until(duration.toNanos()));
     }

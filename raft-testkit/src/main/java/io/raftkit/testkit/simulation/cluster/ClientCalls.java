@@ -9,6 +9,8 @@ import io.raftkit.testkit.simulation.observation.ObservedStateMachine;
 import io.raftkit.testkit.simulation.observation.Observers;
 import io.raftkit.testkit.simulation.observation.Trace;
 import io.raftkit.testkit.simulation.observation.Violation;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +23,7 @@ public final class ClientCalls {
     private final Observers observers;
     private final Trace trace;
     private final Counters counters;
+    private final List<Bytes> results = new ArrayList<>();
     private long requests;
 
     /** Creates an instance that counts the outcomes of requests in {@code counters}. */
@@ -33,6 +36,11 @@ public final class ClientCalls {
     /** Returns the number for the next request. */
     public long nextNumber() {
         return ++requests;
+    }
+
+    /** The results of the commands that have succeeded, in the order of their answers. */
+    List<Bytes> results() {
+        return Collections.unmodifiableList(results);
     }
 
     /**
@@ -60,6 +68,9 @@ public final class ClientCalls {
                 request.fail(new IllegalStateException("the answer does not come from the state machine"), false);
             } else if (error == null) {
                 request.succeed(ObservedStateMachine.number(answer), ObservedStateMachine.content(answer));
+                if (request.isWrite()) {
+                    results.add(request.result());
+                }
             } else {
                 Throwable cause =
                         error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;

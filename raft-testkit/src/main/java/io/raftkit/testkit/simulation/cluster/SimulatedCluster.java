@@ -32,6 +32,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** The nodes, network, disks and clocks of a simulation, and the {@link Oracles} that check Raft's properties. */
@@ -427,6 +428,11 @@ public final class SimulatedCluster implements Machines {
         Bytes numbered = ObservedStateMachine.command(request.number(), command);
         Set<ClientRequest> open = host == null ? new HashSet<>() : host.openRequests();
         return calls.call(open, request, () -> session.apply(numbered), whenDone);
+    }
+
+    /** Draws the next command of a client. */
+    public Bytes anyCommand(RandomGenerator random) {
+        return systemUnderTest.commands().apply(random, calls.results());
     }
 
     ClientCalls calls() {

@@ -7,6 +7,8 @@ import io.raftkit.spi.LogStore;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.testkit.simulation.observation.Observer;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The user's code under test, and the requests that clients send to it.
  *
  * @param machines creates the state machine of a node, in a directory if it keeps its state on disk
- * @param commands creates a random command
+ * @param commands creates a random command, given the results that clients have received so far
  * @param queries draws a query
  * @param stores opens the log store of a node in a directory; null for the simulated store
  * @param logs wraps the log store of a node; only tests of the simulator use this
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record SystemUnderTest(
         Function<Path, StateMachine> machines,
-        Function<RandomGenerator, Bytes> commands,
+        BiFunction<RandomGenerator, List<Bytes>, Bytes> commands,
         Function<RandomGenerator, Bytes> queries,
         @Nullable Function<Path, LogStore> stores,
         UnaryOperator<LogStore> logs,
@@ -38,7 +40,7 @@ public record SystemUnderTest(
     public static SystemUnderTest standard() {
         return new SystemUnderTest(
                 directory -> new RecentValues(),
-                SystemUnderTest::anyBytes,
+                (random, results) -> anyBytes(random),
                 random -> Bytes.EMPTY,
                 null,
                 log -> log,
@@ -52,6 +54,10 @@ public record SystemUnderTest(
     }
 
     public SystemUnderTest withCommands(Function<RandomGenerator, Bytes> others) {
+        return withCommandsAfter((random, results) -> others.apply(random));
+    }
+
+    public SystemUnderTest withCommandsAfter(BiFunction<RandomGenerator, List<Bytes>, Bytes> others) {
         return new SystemUnderTest(machines, others, queries, stores, logs, oracles, applicationVersion, extension);
     }
 

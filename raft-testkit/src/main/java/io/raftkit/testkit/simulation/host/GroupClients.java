@@ -77,7 +77,7 @@ final class GroupClients {
     }
 
     private Bytes command() {
-        return deployment.underTest().application().commands().apply(random);
+        return deployment.underTest().application().commands().apply(random, List.of());
     }
 
     private final class BusyLeaders implements BurstClient.Target {
@@ -101,7 +101,7 @@ final class GroupClients {
 
         @Override
         public Bytes command(RandomGenerator source) {
-            return deployment.underTest().application().commands().apply(source);
+            return deployment.underTest().application().commands().apply(source, List.of());
         }
     }
 

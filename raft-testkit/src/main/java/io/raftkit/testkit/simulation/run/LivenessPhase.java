@@ -77,8 +77,7 @@ final class LivenessPhase {
         succeeds(
                 "a successful write",
                 this::leader,
-                node -> cluster.propose(
-                        node, cluster.systemUnderTest().commands().apply(random), done -> {}));
+                node -> cluster.propose(node, cluster.anyCommand(random), done -> {}));
         waitWhileProgressing("equal state on all members", this::isConsistent);
         for (SimulatedNode node : intactMembers()) {
             succeeds(

@@ -139,7 +139,7 @@ final class SessionClient {
     private void propose(Session opened) {
         pending++;
         NodeId at = host == null ? process.server() : host.id();
-        Bytes command = cluster.systemUnderTest().commands().apply(random);
+        Bytes command = cluster.anyCommand(random);
         if (host == null && random.nextBoolean()) {
             cluster.propose(null, at, command, numbered -> withHandle(opened, numbered), done -> pending--);
         } else {

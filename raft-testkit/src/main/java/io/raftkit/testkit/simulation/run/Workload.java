@@ -66,7 +66,7 @@ final class Workload {
 
         @Override
         public Bytes command(RandomGenerator source) {
-            return cluster.systemUnderTest().commands().apply(source);
+            return cluster.anyCommand(source);
         }
     }
 
@@ -128,7 +128,7 @@ final class Workload {
         };
         pending++;
         if (random.nextInt(3) > 0) {
-            cluster.propose(node, cluster.systemUnderTest().commands().apply(random), answered);
+            cluster.propose(node, cluster.anyCommand(random), answered);
         } else {
             Bytes query = cluster.systemUnderTest().queries().apply(random);
             boolean mayUseLease = Draw.chance(random, leaseReads);

@@ -31,8 +31,7 @@ class HardwareFaultsTest {
         SimulatedCluster cluster = cluster(3);
         SimulatedNode leader = leader(cluster);
         leader.faults().failNextSync();
-        ClientRequest write = cluster.propose(
-                leader, cluster.systemUnderTest().commands().apply(new SplittableRandom(1)), done -> {});
+        ClientRequest write = cluster.propose(leader, cluster.anyCommand(new SplittableRandom(1)), done -> {});
 
         assertThat(cluster.run(cluster.time().now() + SECOND, () -> !leader.isUp()))
                 .isTrue();
@@ -49,7 +48,7 @@ class HardwareFaultsTest {
         SimulatedCluster cluster = cluster(3);
         SimulatedNode leader = leader(cluster);
         leader.faults().fill(cluster.time().now() + 2 * SECOND);
-        cluster.propose(leader, cluster.systemUnderTest().commands().apply(new SplittableRandom(1)), done -> {});
+        cluster.propose(leader, cluster.anyCommand(new SplittableRandom(1)), done -> {});
         assertThat(cluster.run(cluster.time().now() + SECOND, () -> !leader.isUp()))
                 .isTrue();
 
@@ -79,8 +78,7 @@ class HardwareFaultsTest {
         for (long step : new long[] {-3_600_000, 7_200_000, -7_200_000}) {
             SimulatedNode leader = leader(cluster);
             leader.faults().stepClock(step);
-            ClientRequest write = cluster.propose(
-                    leader, cluster.systemUnderTest().commands().apply(new SplittableRandom(1)), done -> {});
+            ClientRequest write = cluster.propose(leader, cluster.anyCommand(new SplittableRandom(1)), done -> {});
             cluster.run(cluster.time().now() + SECOND, () -> false);
             assertThat(write.outcome()).isEqualTo(ClientRequest.Outcome.OK);
         }
@@ -92,8 +90,7 @@ class HardwareFaultsTest {
         SimulatedNode leader = leader(cluster);
         NodeId other = leader.id().equals(N1) ? NodeId.of("n2") : N1;
         cluster.network().halfOpen(leader.id(), other, cluster.time().now() + SECOND / 10);
-        ClientRequest write = cluster.propose(
-                leader, cluster.systemUnderTest().commands().apply(new SplittableRandom(1)), done -> {});
+        ClientRequest write = cluster.propose(leader, cluster.anyCommand(new SplittableRandom(1)), done -> {});
 
         cluster.run(cluster.time().now() + SECOND / 11, () -> false);
         assertThat(write.outcome()).isEqualTo(ClientRequest.Outcome.PENDING);
