@@ -45,8 +45,10 @@ module io.raftkit.core {
             io.raftkit.cli,
             io.raftkit.client,
             io.raftkit.coordination,
+            io.raftkit.coordination.spring,
             io.raftkit.server,
             io.raftkit.storage.mapdb,
+            io.raftkit.storage.rocksdb,
             io.raftkit.transport.netty;
     exports io.raftkit.runtime.startup to
             io.raftkit.cli,

@@ -3,6 +3,7 @@ package io.raftkit.client;
 import io.raftkit.client.call.ClientSettings;
 import io.raftkit.client.call.ClientSettings.Callbacks;
 import io.raftkit.model.NodeId;
+import io.raftkit.phrases.Durations;
 import io.raftkit.transport.netty.TlsOptions;
 import java.time.Duration;
 import java.util.Objects;
@@ -85,7 +86,8 @@ public final class ClientOptions {
      */
     public ClientOptions requestTimeout(Duration timeout) {
         if (timeout.compareTo(Duration.ofMillis(10)) < 0 || timeout.compareTo(Duration.ofHours(1)) > 0) {
-            throw new IllegalArgumentException("requestTimeout must be 10 ms to 1 hour, not " + timeout);
+            throw new IllegalArgumentException(
+                    "requestTimeout must be 10 ms to 1 hour, not " + Durations.text(timeout));
         }
         return new ClientOptions(
                 new ClientSettings(name, tls, isPlainTextAllowed, token, timeout, maxPendingBytes, callbacks));
@@ -123,6 +125,6 @@ public final class ClientOptions {
     /** Omits the token. */
     @Override
     public String toString() {
-        return (tls == null ? "plain text" : tls.toString()) + ", requestTimeout " + requestTimeout;
+        return (tls == null ? "plain text" : tls.toString()) + ", requestTimeout " + Durations.text(requestTimeout);
     }
 }

@@ -2,6 +2,7 @@ package io.raftkit.coordination;
 
 import io.raftkit.error.NodeStoppedException;
 import io.raftkit.error.RaftException;
+import io.raftkit.phrases.Durations;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -145,7 +146,10 @@ public final class Candidacy implements AutoCloseable {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
             List<String> names = all.stream().map(each -> each.name).toList();
-            LOG.warn("the tasks of {} still run after {}; their leadership is released nevertheless", names, most);
+            LOG.warn(
+                    "the tasks of {} still run after {}; their leadership is released nevertheless",
+                    names,
+                    Durations.text(most));
         }
     }
 }

@@ -7,6 +7,7 @@ import io.raftkit.error.NotLeaderException;
 import io.raftkit.error.SessionExpiredException;
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
+import io.raftkit.phrases.Durations;
 import io.raftkit.server.RaftServer;
 import io.raftkit.server.RaftServerBuilder;
 import io.raftkit.spi.Admission;
@@ -208,7 +209,8 @@ public final class Coordination implements AutoCloseable {
     private static void checkSessionTimeout(Duration sessionTimeout) {
         if (sessionTimeout.compareTo(SHORTEST_SESSION_TIMEOUT) < 0
                 || sessionTimeout.compareTo(LONGEST_SESSION_TIMEOUT) > 0) {
-            throw new IllegalArgumentException("the session timeout must be 3 s to 1 hour, not " + sessionTimeout);
+            throw new IllegalArgumentException(
+                    "the session timeout must be 3 s to 1 hour, not " + Durations.text(sessionTimeout));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.raftkit.coordination;
 
 import io.raftkit.coordination.PermitRequest.Side;
+import io.raftkit.phrases.Durations;
 import io.raftkit.session.LeaderAwareLink;
 import io.raftkit.spi.SessionLink;
 import java.time.Duration;
@@ -129,7 +130,7 @@ public final class FencedLock {
     }
 
     private TimeoutException timedOut(Duration timeout) {
-        return new TimeoutException("could not acquire " + name + " within " + timeout);
+        return new TimeoutException("could not acquire " + name + " within " + Durations.text(timeout));
     }
 
     Acquisition request(boolean waits) {

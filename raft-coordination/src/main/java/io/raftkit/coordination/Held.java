@@ -1,5 +1,6 @@
 package io.raftkit.coordination;
 
+import io.raftkit.phrases.Durations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -189,7 +190,7 @@ public final class Held implements AutoCloseable {
                         "releasing {} with token {}, although its holder has not stopped and closed it within {}",
                         name,
                         token,
-                        timeout));
+                        Durations.text(timeout)));
     }
 
     /** Takes the lock from its holder because the coordination is closed. Completes when others can acquire it. */

@@ -6,6 +6,7 @@ import io.raftkit.error.OverloadedException;
 import io.raftkit.error.SessionExpiredException;
 import io.raftkit.error.UndecidedException;
 import io.raftkit.model.ClockReading;
+import io.raftkit.phrases.Durations;
 import io.raftkit.spi.RequestFuture;
 import io.raftkit.spi.SessionLink;
 import java.time.Duration;
@@ -28,8 +29,8 @@ public final class Lease implements AutoCloseable {
             if (atLeast.isNegative()
                     || atLeast.compareTo(atMost) > 0
                     || atMost.compareTo(Duration.ofMillis(LeaseTable.MAX_MILLIS)) > 0) {
-                throw new IllegalArgumentException(
-                        "a lease needs 0 <= atLeast <= atMost <= 30 years, not " + atLeast + " and " + atMost);
+                throw new IllegalArgumentException("a lease needs 0 <= atLeast <= atMost <= 30 years, not "
+                        + Durations.text(atLeast) + " and " + Durations.text(atMost));
             }
         }
 
@@ -161,8 +162,9 @@ public final class Lease implements AutoCloseable {
     }
 
     private OverloadedException tooSlow(Times wanted) {
-        return new OverloadedException("could not acquire " + name + ": the cluster needs more than "
-                + wanted.latestAnswer() + " to answer. Choose a maximum time that is further above the minimum");
+        return new OverloadedException(
+                "could not acquire " + name + ": the cluster needs more than " + Durations.text(wanted.latestAnswer())
+                        + " to answer. Choose a maximum time that is further above the minimum");
     }
 
     /**

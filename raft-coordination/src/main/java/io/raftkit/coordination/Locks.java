@@ -4,6 +4,7 @@ import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.NodeStoppedException;
 import io.raftkit.error.OutcomeUnknownException;
 import io.raftkit.model.Bytes;
+import io.raftkit.phrases.Durations;
 import io.raftkit.phrases.Phrase;
 import io.raftkit.spi.RequestFuture;
 import io.raftkit.spi.SessionLink;
@@ -213,10 +214,12 @@ public final class Locks {
                         + Failures.cause(failure).getMessage();
             }
             if (lock.startsWith(LeaseTable.KIND)) {
-                return "its holder has not released it within " + timeout + ", and cannot be told. It ends with the"
+                return "its holder has not released it within " + Durations.text(timeout)
+                        + ", and cannot be told. It ends with the"
                         + " job, or with the session of the holder: stop its process";
             }
-            return "its holder has not confirmed that within " + timeout + ". It is free when the holder has stopped,"
+            return "its holder has not confirmed that within " + Durations.text(timeout)
+                    + ". It is free when the holder has stopped,"
                     + " or after the timeout of its session"
                     + (left.longAt(Long.BYTES) == 0
                             ? ""

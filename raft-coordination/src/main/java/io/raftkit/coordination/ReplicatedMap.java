@@ -2,6 +2,7 @@ package io.raftkit.coordination;
 
 import io.raftkit.Consistency;
 import io.raftkit.model.Bytes;
+import io.raftkit.phrases.Durations;
 import io.raftkit.shapes.StoredScope;
 import io.raftkit.typed.Codec;
 import java.io.DataInputStream;
@@ -253,7 +254,8 @@ public final class ReplicatedMap<V> {
 
     private static long millis(Duration lifetime) {
         if (lifetime.compareTo(SHORTEST_LIFETIME) < 0 || lifetime.compareTo(LONGEST_LIFETIME) > 0) {
-            throw new IllegalArgumentException("the lifetime must be 1 ms to 100 years, not " + lifetime);
+            throw new IllegalArgumentException(
+                    "the lifetime must be 1 ms to 100 years, not " + Durations.text(lifetime));
         }
         return lifetime.toMillis();
     }

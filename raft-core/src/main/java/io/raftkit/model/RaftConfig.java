@@ -1,5 +1,6 @@
 package io.raftkit.model;
 
+import io.raftkit.phrases.Durations;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -84,7 +85,11 @@ public record RaftConfig(
                 "electionTimeout",
                 electionTimeout,
                 "at least three times heartbeatInterval, " + heartbeatInterval);
-        require(requestTimeout.compareTo(Duration.ZERO) > 0, "requestTimeout", requestTimeout, "more than zero");
+        require(
+                requestTimeout.compareTo(Duration.ZERO) > 0,
+                "requestTimeout",
+                Durations.text(requestTimeout),
+                "more than zero");
         // Multiples of longer times would overflow the clock's nanoseconds.
         heartbeatInterval = atMostDays(heartbeatInterval, 1);
         electionTimeout = atMostDays(electionTimeout, 365);

@@ -1,4 +1,4 @@
-/** Internal: the parts of messages that other processes parse. */
+/** Internal: the parts of messages that other processes parse, and the format of durations in messages. */
 @NullMarked
 package io.raftkit.phrases;
 

@@ -1,5 +1,6 @@
 package io.raftkit.runtime;
 
+import io.raftkit.phrases.Durations;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.EventLoops;
 import java.time.Duration;
@@ -35,7 +36,7 @@ public final class ThreadEventLoops implements EventLoops {
         var unused = stage.whenComplete((result, failure) -> completed.countDown());
         try {
             if (!completed.await(most.toNanos(), TimeUnit.NANOSECONDS)) {
-                LOG.debug("the awaited stage has not completed within {}", most);
+                LOG.debug("the awaited stage has not completed within {}", Durations.text(most));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

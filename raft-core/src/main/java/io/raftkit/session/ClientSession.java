@@ -12,6 +12,7 @@ import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClockReading;
 import io.raftkit.model.ClusterId;
+import io.raftkit.phrases.Durations;
 import io.raftkit.spi.RequestFuture;
 import io.raftkit.spi.SessionLink;
 import java.time.Duration;
@@ -214,7 +215,7 @@ public final class ClientSession {
                 maxWait,
                 answer,
                 () -> answer.withdraw()
-                        .or(() -> answer.undecided("after " + maxWait))
+                        .or(() -> answer.undecided("after " + Durations.text(maxWait)))
                         .ifPresent(answer::completeExceptionally));
         return withoutAddress(answer);
     }
@@ -483,7 +484,7 @@ public final class ClientSession {
     }
 
     void expired() {
-        String reason = "the session has expired: the leader has heard nothing from it for " + timeout;
+        String reason = "the session has expired: the leader has heard nothing from it for " + Durations.text(timeout);
         end(
                 () -> new SessionExpiredException(reason + "; the command may or may not have been applied"),
                 () -> notSent(reason));

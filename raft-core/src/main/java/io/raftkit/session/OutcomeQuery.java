@@ -9,6 +9,7 @@ import io.raftkit.machines.MachinePrefix;
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
+import io.raftkit.phrases.Durations;
 import io.raftkit.spi.RequestFuture;
 import io.raftkit.spi.SessionLink;
 import java.time.Duration;
@@ -125,7 +126,8 @@ public final class OutcomeQuery {
         Duration left = maxWait.minusNanos(link.nanoTime() - begunAt);
         if (left.compareTo(PROBE_INTERVAL) <= 0) {
             link.schedule(
-                    left.isNegative() ? Duration.ZERO : left, () -> link.executeApart(() -> fail("after " + maxWait)));
+                    left.isNegative() ? Duration.ZERO : left,
+                    () -> link.executeApart(() -> fail("after " + Durations.text(maxWait))));
             return;
         }
         link.schedule(PROBE_INTERVAL, () -> {

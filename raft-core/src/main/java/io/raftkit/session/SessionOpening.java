@@ -3,6 +3,7 @@ package io.raftkit.session;
 import io.raftkit.error.OverloadedException;
 import io.raftkit.machines.MachinePrefix;
 import io.raftkit.model.ClockReading;
+import io.raftkit.phrases.Durations;
 import io.raftkit.spi.RequestFuture;
 import io.raftkit.spi.SessionLink;
 import java.time.Duration;
@@ -46,7 +47,8 @@ public final class SessionOpening<S> {
     public SessionOpening(
             SessionLink link, Duration timeout, @Nullable MachinePrefix machine, Function<ClientSession, S> facade) {
         if (timeout.compareTo(SHORTEST_TIMEOUT) < 0 || timeout.compareTo(LONGEST_TIMEOUT) > 0) {
-            throw new IllegalArgumentException("a session's timeout must be 3 s to 1 hour, not " + timeout);
+            throw new IllegalArgumentException(
+                    "a session's timeout must be 3 s to 1 hour, not " + Durations.text(timeout));
         }
         this.link = link;
         this.timeout = timeout;

@@ -11,6 +11,7 @@ import io.raftkit.error.RaftException;
 import io.raftkit.error.TransportException;
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
+import io.raftkit.phrases.Durations;
 import io.raftkit.spi.RequestFuture;
 import java.time.Duration;
 import java.util.Map;
@@ -146,8 +147,8 @@ public final class Calls {
         long now = servers.nanoTime();
         limited.forEach((answer, call) -> {
             if (now - call.deadline > GRACE.toNanos() && limited.remove(answer) != null) {
-                RaftException failure =
-                        call.late("no answer within " + servers.options().requestTimeout()
+                RaftException failure = call.late(
+                        "no answer within " + Durations.text(servers.options().requestTimeout())
                                 + ": the client's thread is held up, perhaps by a callback");
                 servers.executeApart(() -> answer.completeExceptionally(failure));
             }

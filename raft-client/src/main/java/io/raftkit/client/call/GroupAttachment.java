@@ -16,6 +16,7 @@ import io.raftkit.error.UnreachableException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
+import io.raftkit.phrases.Durations;
 import io.raftkit.phrases.Phrase;
 import io.raftkit.transport.netty.wire.Sockets;
 import java.time.Duration;
@@ -287,11 +288,11 @@ public final class GroupAttachment {
         waiting.remove(call -> call.answer().isDone() || now - call.deadline >= 0)
                 .forEach(call -> call.failed(new UnreachableException(server
                         + (isOpen() ? ": the request was not sent within " : ": no connection within ")
-                        + time)));
+                        + Durations.text(time))));
         hasGivenUp |= end(call -> call.answer().isDone(), call -> lost(call, "the request was given up"));
         return end(
                 call -> call.session() == Call.NO_SESSION && now - call.deadline >= 0,
-                call -> call.late(name() + " has not answered within " + time));
+                call -> call.late(name() + " has not answered within " + Durations.text(time)));
     }
 
     /** Whether a call that another server could take has waited this long; an event request if {@code isWatch}. */

@@ -7,6 +7,7 @@ import io.raftkit.error.OutcomeUnknownException;
 import io.raftkit.error.RaftException;
 import io.raftkit.error.ReadTimeoutException;
 import io.raftkit.error.UnreachableException;
+import io.raftkit.phrases.Durations;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -382,8 +383,9 @@ public final class Router {
         if (!ended.isEmpty()) {
             Duration time = servers.options().requestTimeout();
             String reason = isUsable
-                    ? "the request was not sent within " + time + ": the link to " + present.name() + " is too slow"
-                    : "no connection within " + time + ": " + list.problems();
+                    ? "the request was not sent within " + Durations.text(time) + ": the link to " + present.name()
+                            + " is too slow"
+                    : "no connection within " + Durations.text(time) + ": " + list.problems();
             ended.forEach(call -> call.failed(new UnreachableException(reason)));
         }
     }

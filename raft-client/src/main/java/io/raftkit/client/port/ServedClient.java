@@ -25,6 +25,7 @@ import io.raftkit.error.ResultTooLongException;
 import io.raftkit.libraries.DirectMemory;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
+import io.raftkit.phrases.Durations;
 import io.raftkit.transport.netty.wire.ConnectionErrorHandler;
 import io.raftkit.transport.netty.wire.FrameDecoder;
 import io.raftkit.transport.netty.wire.FrameWriter;
@@ -122,7 +123,7 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
                         () -> {
                             if (!isWelcome && channel.isActive()) {
                                 ctx.fireExceptionCaught(new ProtocolViolationException(
-                                        "no handshake within " + Limits.HANDSHAKE_TIMEOUT));
+                                        "no handshake within " + Durations.text(Limits.HANDSHAKE_TIMEOUT)));
                             }
                         },
                         Limits.HANDSHAKE_TIMEOUT.toNanos(),

@@ -40,7 +40,7 @@ final class SessionWrites {
         return opening.copy()
                 .orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS)
                 .exceptionallyCompose(late -> CompletableFuture.failedFuture(
-                        new NotLeaderException("no session could be opened within " + limit, null)))
+                        new NotLeaderException("no session could be opened within " + limit.toMillis() + " ms", null)))
                 .thenCompose(session -> {
                     Duration left = limit.minusNanos(System.nanoTime() - start);
                     return session == null

@@ -3,6 +3,7 @@ package io.raftkit.coordination.spring;
 import io.raftkit.coordination.Coordination;
 import io.raftkit.coordination.Lease;
 import io.raftkit.coordination.Leases;
+import io.raftkit.phrases.Durations;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -67,7 +68,7 @@ public final class CoordinationLockProvider implements ExtensibleLockProvider {
                         "the cluster has not confirmed the release of {}, which may stay locked for lockAtMostFor: {}",
                         lockConfiguration.getName(),
                         e.getCause() == null
-                                ? "no answer in " + RELEASE_TIMEOUT
+                                ? "no answer in " + Durations.text(RELEASE_TIMEOUT)
                                 : e.getCause().getMessage());
             }
         }

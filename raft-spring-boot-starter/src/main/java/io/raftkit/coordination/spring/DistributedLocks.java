@@ -2,6 +2,7 @@ package io.raftkit.coordination.spring;
 
 import io.raftkit.coordination.Held;
 import io.raftkit.coordination.ReentrantFencedLock;
+import io.raftkit.phrases.Durations;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +50,8 @@ final class DistributedLocks implements LockRegistry<DistributedLock> {
 
     private static long nanosOf(Duration ttl) {
         if (ttl.isNegative() || ttl.isZero()) {
-            throw new IllegalArgumentException("the time to live of a lock must be more than zero, but is " + ttl);
+            throw new IllegalArgumentException(
+                    "the time to live of a lock must be more than zero, but is " + Durations.text(ttl));
         }
         return TimeUnit.NANOSECONDS.convert(ttl);
     }

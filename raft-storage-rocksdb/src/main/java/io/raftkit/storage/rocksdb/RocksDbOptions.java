@@ -1,5 +1,6 @@
 package io.raftkit.storage.rocksdb;
 
+import io.raftkit.phrases.Durations;
 import java.time.Duration;
 
 /**
@@ -20,7 +21,8 @@ public record RocksDbOptions(long cacheBytes, long commitBytes, Duration commitI
             throw new IllegalArgumentException("commitBytes is " + commitBytes + " but must be 64 KiB to 1 GiB");
         }
         if (commitInterval.isNegative() || commitInterval.isZero()) {
-            throw new IllegalArgumentException("commitInterval is " + commitInterval + " but must be positive");
+            throw new IllegalArgumentException(
+                    "commitInterval is " + Durations.text(commitInterval) + " but must be positive");
         }
     }
 

@@ -65,8 +65,8 @@ public final class Boundaries {
      * whether there is a leader, and maps have their values checked for renamed fields.
      */
     static final Map<String, Set<String>> SHARED = Map.ofEntries(
-            Map.entry("raft-transport-netty", Set.of("libraries.DirectMemory", "libraries.Library", "phrases.Phrase")),
-            Map.entry("raft-coordination", Set.of("phrases.Phrase", "session.LeaderAwareLink", "shapes.StoredScope")),
+            Map.entry("raft-transport-netty", Set.of("libraries.DirectMemory", "libraries.Library", "phrases.*")),
+            Map.entry("raft-coordination", Set.of("phrases.*", "session.LeaderAwareLink", "shapes.StoredScope")),
             Map.entry(
                     "raft-storage-mapdb",
                     Set.of(
@@ -76,14 +76,14 @@ public final class Boundaries {
                             "store.IdleMark",
                             "store.SharedDisk",
                             "store.SharedStore")),
-            Map.entry("raft-storage-rocksdb", Set.of("damage.*")),
+            Map.entry("raft-storage-rocksdb", Set.of("damage.*", "phrases.Durations")),
             Map.entry("raft-snapshot", Set.of("backup.*", "damage.*", "libraries.*", "typed.state.MapKind")),
             Map.entry(
                     "raft-client",
                     Set.of(
                             "backup.*",
                             "deployment.*",
-                            "phrases.Phrase",
+                            "phrases.*",
                             "libraries.DirectMemory",
                             "machines.Events",
                             "runtime.request.IndexedAnswer",
@@ -127,7 +127,7 @@ public final class Boundaries {
                             "storage.mapdb.shared.SharedSurvey",
                             "server.setup.*",
                             "transport.netty.tls.HttpsTrust")),
-            Map.entry("raft-spring-boot-starter", Set.of("runtime.state.UsedStateMachines")),
+            Map.entry("raft-spring-boot-starter", Set.of("phrases.Durations", "runtime.state.UsedStateMachines")),
             Map.entry(
                     "raft-examples",
                     Set.of(

@@ -112,7 +112,7 @@ public final class TestClusterBuilder<S> {
     /** How long a method of the cluster waits before it fails; more than zero, default 1 minute. */
     public TestClusterBuilder<S> waitLimit(Duration value) {
         if (value.isNegative() || value.isZero()) {
-            throw new IllegalArgumentException("waitLimit is " + value + " but must be more than zero");
+            throw new IllegalArgumentException("waitLimit is " + value.toMillis() + " ms but must be more than zero");
         }
         waitLimit = value;
         return this;

@@ -34,7 +34,7 @@ final class ApplyThread implements AutoCloseable {
         try {
             return done.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            throw guarantee.violated("The state machine has not returned after " + timeout, e);
+            throw guarantee.violated("The state machine has not returned after " + timeout.toMillis() + " ms", e);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof AssertionError failure) {
                 throw failure;

@@ -25,7 +25,9 @@ final class CommittingStateMachine implements StateMachine {
     CommittingStateMachine(DurableStateMachine machine) {
         this.machine = machine;
         Duration interval = machine.commitInterval();
-        INTERVAL.check(interval.compareTo(Duration.ZERO) > 0, "It is " + interval);
+        if (interval.isNegative() || interval.isZero()) {
+            throw INTERVAL.violated("It is " + interval.toMillis() + " ms");
+        }
     }
 
     private DurableStateMachine.Commit commit() {

@@ -89,7 +89,8 @@ final class Kills {
         while (taken.isEmpty()) {
             if (isLate.isDone()) {
                 throw new AssertionError("The directory of the state cannot be copied, because its files have changed"
-                        + " without a pause for " + timeout + ", or cannot be read. To wait longer, override"
+                        + " without a pause for " + timeout.toMillis()
+                        + " ms, or cannot be read. To wait longer, override"
                         + " callTimeout()");
             }
             LockSupport.parkNanos(PAUSE_NANOS);

@@ -146,7 +146,7 @@ final class MessageExchange {
             }
             passTime.run();
         }
-        throw guarantee.violated("Not seen within " + TIMEOUT + ": " + what);
+        throw guarantee.violated("Not seen within " + TIMEOUT.toSeconds() + " s: " + what);
     }
 
     /** Waits for {@code millis}, so that a test can check that an event does not occur in that time. */
@@ -179,7 +179,8 @@ final class MessageExchange {
         } catch (ExecutionException e) {
             throw e.getCause() instanceof AssertionError failure ? failure : NEVER_BLOCKS.violated(what + " failed", e);
         } catch (TimeoutException e) {
-            throw NEVER_BLOCKS.violated(what + " has not returned after " + callTimeout.get(), e);
+            throw NEVER_BLOCKS.violated(
+                    what + " has not returned after " + callTimeout.get().toMillis() + " ms", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw NEVER_BLOCKS.violated(what + " was interrupted", e);

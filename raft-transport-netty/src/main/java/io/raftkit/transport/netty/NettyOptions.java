@@ -1,6 +1,7 @@
 package io.raftkit.transport.netty;
 
 import io.raftkit.codec.HandshakeCodec;
+import io.raftkit.phrases.Durations;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -80,8 +81,8 @@ public record NettyOptions(
         require(
                 maxReconnectDelay.compareTo(minReconnectDelay) >= 0,
                 "maxReconnectDelay",
-                maxReconnectDelay,
-                "at least minReconnectDelay, " + minReconnectDelay);
+                Durations.text(maxReconnectDelay),
+                "at least minReconnectDelay, " + Durations.text(minReconnectDelay));
         require(
                 Membership.VERSIONS.contains(newestVersion),
                 "newestVersion",
@@ -136,7 +137,7 @@ public record NettyOptions(
 
     private static void positive(String name, Duration value) {
         boolean holds = value.compareTo(Duration.ofMillis(1)) >= 0 && value.compareTo(MAX_DURATION) <= 0;
-        require(holds, name, value, "1 ms to " + MAX_DURATION.toDays() + " day");
+        require(holds, name, Durations.text(value), "1 ms to " + MAX_DURATION.toDays() + " day");
     }
 
     private static void require(boolean holds, String name, Object value, String expectation) {

@@ -3,6 +3,7 @@ package io.raftkit.transport.netty;
 import io.netty.handler.ssl.OpenSsl;
 import io.raftkit.error.TransportException;
 import io.raftkit.model.NodeId;
+import io.raftkit.phrases.Durations;
 import io.raftkit.transport.netty.tls.ConnectionSecurity;
 import io.raftkit.transport.netty.tls.CredentialSource;
 import io.raftkit.transport.netty.tls.ManagerFactories;
@@ -137,7 +138,8 @@ public final class TlsOptions {
      */
     public TlsOptions reloadEvery(Duration period) {
         if (period.compareTo(Duration.ofMillis(10)) < 0 || period.compareTo(Duration.ofDays(1)) > 0) {
-            throw new IllegalArgumentException("the reload period must be 10 ms to 1 day, not " + period);
+            throw new IllegalArgumentException(
+                    "the reload period must be 10 ms to 1 day, not " + Durations.text(period));
         }
         return new TlsOptions(source, keys, trust, openSsl, period);
     }

@@ -21,7 +21,8 @@ public final class SkippedTime {
     /** Returns {@code time}; throws {@link IllegalArgumentException} unless it is from 0 to 100 years. */
     public static Duration checked(Duration time) {
         if (time.isNegative() || time.compareTo(MOST) > 0) {
-            throw new IllegalArgumentException("the time to skip must be 0 to 100 years in total, but is " + time);
+            throw new IllegalArgumentException(
+                    "the time to skip must be 0 to 100 years in total, but is " + time.toSeconds() + " s");
         }
         return time;
     }

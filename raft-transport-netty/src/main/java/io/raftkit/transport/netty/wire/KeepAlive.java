@@ -4,6 +4,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.timeout.IdleState;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
+import io.raftkit.phrases.Durations;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -49,7 +50,8 @@ public final class KeepAlive extends IdleStateHandler {
     }
 
     private void close(ChannelHandlerContext ctx, String reason) {
-        log.info(reason + " " + ctx.channel().remoteAddress() + " for " + idleTimeout + "; closing the connection");
+        log.info(reason + " " + ctx.channel().remoteAddress() + " for " + Durations.text(idleTimeout)
+                + "; closing the connection");
         ctx.close();
     }
 }
