@@ -47,6 +47,7 @@ import org.jspecify.annotations.Nullable;
  *         .transport(NettyTransport.tls(TlsOptions.pem(certificate, key, trust)))
  *         .build()
  *         .start();
+ * node.whenReady().get();
  * Session session = Session.open(node).get();
  * Bytes result = session.propose(command).get();
  * }</pre>
@@ -378,6 +379,21 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
     /** Whether this node runs and can serve clients, and if not, why: for health probes and operators. */
     public NodeHealth health() {
         return monitor.health();
+    }
+
+    /**
+     * Waits until this node is {@linkplain NodeHealth#isReady ready}: it knows a leader, and has caught up. Use it
+     * before the first query, which fails at once while no leader is known. The future is already complete if the node
+     * is ready now, and otherwise completes within about a heartbeat interval of that. The node can lose its leader
+     * again at any time.
+     *
+     * <p>The wait has no time limit, because other members may start much later; {@link #health} says why it lasts.
+     * Each call returns a new future, so {@code cancel} and {@code orTimeout} on it end only that wait. The future
+     * fails with {@code NodeStoppedException} if the node is not started, is closed or fails, and with {@code
+     * OverloadedException} if 10,000 futures already wait.
+     */
+    public CompletableFuture<Void> whenReady() {
+        return requests.whenReady(() -> health().isReady());
     }
 
     /** Persistent conditions known to this node that endanger the data. Risks do not affect {@link #health}. */

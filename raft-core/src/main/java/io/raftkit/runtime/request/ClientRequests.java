@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,7 @@ public final class ClientRequests {
     private final Measurements measurements;
     private final EventLoop clock;
     private final Supplier<@Nullable StartedNode> node;
+    private final ReadyWaiters readyWaiters;
 
     /**
      * Called when the node fails or is closed, perhaps several times. Ordered, so that simulations are deterministic.
@@ -59,6 +61,12 @@ public final class ClientRequests {
         this.measurements = parts.measurements();
         this.clock = parts.reporter().loop();
         this.node = node;
+        this.readyWaiters = new ReadyWaiters(settings, lifecycle);
+    }
+
+    /** See {@code RaftNode.whenReady}. */
+    public CompletableFuture<Void> whenReady(BooleanSupplier isReady) {
+        return submit(started -> readyWaiters.add(started.loops(), isReady));
     }
 
     /** See {@code RaftNode.propose}. */
@@ -303,6 +311,7 @@ public final class ClientRequests {
     /** Fails all requests without an answer, because the node has stopped. May be called several times. */
     public void failPending(StartedNode started) {
         List.copyOf(onStop).forEach(Runnable::run);
+        readyWaiters.close();
         started.earlyCommands().release();
         started.proposals().close();
         started.reads().close();

@@ -17,9 +17,7 @@ public final class CounterMain {
                 .directory(Path.of("data", args[0]))
                 .stateMachine(new Counter())
                 .start();
-        while (!server.node().health().isReady()) {
-            Thread.sleep(100); // the first election needs all three
-        }
+        server.node().whenReady().join(); // the first election needs all three
         Session session = Session.open(server.node()).join();
         Bytes sum = session.propose(Bytes.utf8("42")).join();
         System.out.println("the sum is " + sum.toUtf8());

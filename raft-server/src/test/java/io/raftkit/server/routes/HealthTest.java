@@ -2,6 +2,8 @@ package io.raftkit.server.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkit.RaftNode;
+import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.server.http.HttpResponse;
@@ -58,6 +60,22 @@ class HealthTest {
                 .isEqualTo(503);
         assertThat(answer("ready", withoutLeader(Duration.ofSeconds(30)))).isEqualTo(200);
         assertThat(answer("serving", withoutLeader(Duration.ofSeconds(30)))).isEqualTo(503);
+    }
+
+    @Test
+    void aNodeThatWaitsForItsMembersIsReadyAndServesOnceTheyRun() {
+        try (VirtualCluster cluster = new VirtualCluster()) {
+            RaftNode node = cluster.start("n1", builder -> builder.members("n1=a", "n2=b"));
+            cluster.pass(ELECTION_TIMEOUT.multipliedBy(10));
+            assertThat(answer("ready", node.health())).isEqualTo(200);
+            assertThat(answer("serving", node.health())).isEqualTo(503);
+
+            cluster.start("n2", builder -> builder.members("n1=a", "n2=b"));
+            cluster.get(node.whenReady());
+
+            assertThat(answer("ready", node.health())).isEqualTo(200);
+            assertThat(answer("serving", node.health())).isEqualTo(200);
+        }
     }
 
     @Test
