@@ -15,6 +15,7 @@ import io.raftkit.model.Configuration;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
+import io.raftkit.model.NodeHealth;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Risk;
 import io.raftkit.recovery.Survivor;
@@ -206,8 +207,12 @@ final class RecoverySteps {
                         "group " + group + " does not run on " + settings + ": start it or remove it"));
     }
 
+    /** A replica that catches up with a leader is not ready, but its group has a majority. */
     private static boolean serves(Replica replica) {
-        return replica.node().monitor().health().isReady();
+        NodeHealth health = replica.node().monitor().health();
+        return health.isReady()
+                || (health.cause() == NodeHealth.Cause.BEHIND
+                        && replica.status().leader() != null);
     }
 
     private static boolean isOf(ClusterId cluster, Replica replica) {

@@ -9,7 +9,7 @@ import java.time.Duration;
  * @param isLive whether the node runs. Depends on this process alone: not on other nodes, a leader or a full disk. Only
  *     a restart helps a node that is not live
  * @param isReady whether the node takes part in its cluster, knows a leader and is not stuck, so that it can serve
- *     clients
+ *     clients. After its start, it must also once have applied all entries that the leader had committed
  * @param withoutLeader the time since a leader was last known, or since the node was started; zero if one is known
  * @param reason what is wrong, such as {@code n1 has known no leader for 12 s: n2 and n3 are not connected}; empty if
  *     nothing is. A node that is ready may have a problem as well, such as a full disk or a {@link ReplicaDifference}
@@ -49,11 +49,11 @@ public record NodeHealth(boolean isLive, boolean isReady, Duration withoutLeader
         NO_LEADER,
         /** The node knows a leader, but its reads are not confirmed or its entries are not committed. */
         NO_QUORUM,
-        /** The node has not applied entries that the cluster committed a while ago. */
+        /** The node has not caught up since its start, or has not applied entries that were committed a while ago. */
         BEHIND,
         /** The state machines of members have given different results: see {@link ReplicaDifference}. */
         REPLICAS_DIFFER,
-        /** Only the reason is known, for example because a server of another version has reported it. */
+        /** Only the reason names the problem: the Raft thread hangs, or a server of another version has reported it. */
         OTHER
     }
 

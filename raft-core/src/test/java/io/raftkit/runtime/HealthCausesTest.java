@@ -29,8 +29,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node that cannot serve names the cause, and fails the clients that wait for its events. n3 is a follower. */
 class HealthCausesTest {
@@ -231,6 +234,32 @@ class HealthCausesTest {
         cluster.pass(NOTICED_WITHIN);
 
         assertHealth(node, Cause.STATE_MACHINE_HUNG, false, "for its state machine");
+    }
+
+    /** A log output that nobody reads stops each thread that writes to it. */
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "raft disk apply bulk events"})
+    void aLeaderWhoseRaftThreadHangsSaysSo(String loops) {
+        start();
+        RaftNode leader = cluster.leader();
+        Stream.of(loops.split(" ", -1)).forEach(loop -> broken.add(leader.id() + "-" + loop));
+        cluster.pass(ELECTION_TIMEOUT.multipliedBy(2));
+        assertThat(leader.health().cause()).isEqualTo(Cause.NONE);
+
+        cluster.pass(ELECTION_TIMEOUT.multipliedBy(2));
+        assertHealth(leader, Cause.OTHER, false, "for its Raft thread");
+        assertAllRecover(ELECTION_TIMEOUT);
+    }
+
+    @Test
+    void aPauseOfTheProcessIsForgottenAsSoonAsItsLoopsRun() {
+        RaftNode node = start();
+        CompletableFuture<List<Published>> events = nextEvents(node);
+        Stream.of("raft", "disk", "apply", "bulk", "events").forEach(loop -> broken.add("n3-" + loop));
+        cluster.pass(Duration.ofMinutes(1));
+
+        assertAllRecover(Duration.ZERO);
+        assertThat(events).isNotDone();
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.raftkit.spi.EventLoop;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -57,6 +58,7 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
     /** Sorted by group name, so that all hosts wake their groups in the same order. */
     private final Map<String, Replica> replicas = new ConcurrentSkipListMap<>();
 
+    private volatile long nextRoundAt;
     private volatile boolean isClosed;
 
     /** Another host that has sent a heartbeat. */
@@ -117,6 +119,7 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
     /** Starts sending heartbeats. Call it when the transport has started. */
     public void start() {
         transport.listen(this);
+        nextRoundAt = raft.nanoTime();
         raft.execute(() -> round(raft.nanoTime()));
     }
 
@@ -163,6 +166,7 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
         }
         long now = raft.nanoTime();
         long next = now + interval - Math.floorMod(now, interval);
+        nextRoundAt = next;
         raft.schedule(next - now, () -> round(next));
         updateScaler(now, now - due);
         if (disk.beginsToHang()) {
@@ -279,6 +283,11 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
         @Override
         public HostHeartbeats beats(RaftConfig ofGroup) {
             return ofGroup.electionTimeout().toNanos() >= timeout ? this : HostHeartbeats.NONE;
+        }
+
+        @Override
+        public OptionalLong nextBeatAt() {
+            return OptionalLong.of(nextRoundAt);
         }
 
         @Override

@@ -4,6 +4,7 @@ import io.raftkit.consensus.HostHeartbeats;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftConfig;
+import java.util.OptionalLong;
 
 /** Connects one node to its host's monitoring of other hosts. The defaults suit a standalone node. From any thread. */
 public interface GroupWatch {
@@ -21,6 +22,11 @@ public interface GroupWatch {
     /** The host heartbeats as seen by the core of a group with these settings. */
     default HostHeartbeats beats(RaftConfig ofGroup) {
         return HostHeartbeats.NONE;
+    }
+
+    /** When the raft loop is due to send the next host heartbeats, by its clock; empty for a standalone node. */
+    default OptionalLong nextBeatAt() {
+        return OptionalLong.empty();
     }
 
     /** Reports the hosts that are sending heartbeats now, and all later changes. */

@@ -219,6 +219,11 @@ final class WatchedHosts {
         hosts.network.disconnect(NodeId.of(id));
     }
 
+    /** The host's timers and incoming messages wait for this time. */
+    void hang(String id, long millis) {
+        busyUntil.put(id, hosts.loop.nanoTime() + Duration.ofMillis(millis).toNanos());
+    }
+
     /** Ends a host without a last message, and closes its connections. */
     void kill(String id) {
         freeze(id);

@@ -8,11 +8,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import io.raftkit.RaftNode;
+import io.raftkit.Session;
 import io.raftkit.coordination.Coordination;
+import io.raftkit.model.Bytes;
+import io.raftkit.spi.StateMachine;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -101,6 +106,62 @@ class DeploymentIT {
             var next = start(number, 3, List.of());
             await(() -> isReady(next));
         }
+    }
+
+    /** Applies commands only while its gate is open. */
+    static final class Gated implements StateMachine {
+        static volatile CompletableFuture<Void> gate = CompletableFuture.completedFuture(null);
+
+        private final CompletableFuture<Void> own = gate;
+        private volatile boolean hasBegun;
+
+        @Override
+        public Bytes apply(ApplyContext context, Bytes command) {
+            hasBegun = true;
+            own.join();
+            return command;
+        }
+
+        @Override
+        public Bytes query(Bytes query) {
+            return query;
+        }
+
+        @Override
+        public Capture capture() {
+            return target -> {};
+        }
+
+        @Override
+        public void restore(InputStream source) {}
+    }
+
+    @Test
+    void instanceIsNotReadyUntilItHasAppliedTheLog() throws Exception {
+        Gated.gate = CompletableFuture.completedFuture(null);
+        var first = applications.start(
+                Gated.class, "id=n0", "directory=" + directory.resolve("n0"), "members=" + endpoint(0));
+        node(first).whenReady().get();
+        try (Session session =
+                Session.open(node(first).machine(ClusterLink.APPLICATION)).get()) {
+            session.propose(Bytes.utf8("x")).get();
+        }
+        Gated.gate = new CompletableFuture<>();
+        var second = applications.start(
+                Gated.class,
+                "id=n1",
+                "directory=" + directory.resolve("n1"),
+                "join=" + endpoint(0),
+                "join-as=observer",
+                "address=" + addresses.get(1));
+        try {
+            await(() -> second.getBean(Gated.class).hasBegun);
+            assertThat(isReady(second)).isFalse();
+        } finally {
+            Gated.gate.complete(null);
+        }
+
+        await(() -> isReady(second));
     }
 
     @Test
