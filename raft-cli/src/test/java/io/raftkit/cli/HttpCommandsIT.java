@@ -78,6 +78,16 @@ class HttpCommandsIT {
     }
 
     @Test
+    void twoLeadersFailTheStatusAlthoughNeitherReportsAProblem() {
+        String view = "{'role': 'leader', 'leader': '%s', 'term': %d, 'connected': ['%s'], 'reason': ''}";
+        answers.put("/ui/nodes/a", new Answer(200, view.formatted("a", 1, "b")));
+        answers.put("/ui/nodes/b", new Answer(200, view.formatted("b", 2, "a")));
+
+        assertFails(run("status"), "several members report that they lead: a, b");
+        assertFails(run("status", "--ignore-problems"), "several members report that they lead: a, b");
+    }
+
+    @Test
     void portThatClosesWithoutAnAnswerIsNamed() {
         server.createContext("/status", exchange -> exchange.close());
 

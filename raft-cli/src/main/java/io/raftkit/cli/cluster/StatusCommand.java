@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
             "  raftkit status --can-stop n2",
             "  raftkit status --client n1=host1:7100,n2=host2:7100,n3=host3:7100 --plain-text",
             "",
-            "Exit codes: 0 if there is a leader and no problem or risk is shown, 1 if not, 2 on wrong usage."
+            "Exit codes: 0 if there is one leader and no problem or risk is shown, 1 if not, 2 on wrong usage."
         })
 public final class StatusCommand implements Callable<Integer> {
     @Mixin
@@ -54,7 +54,7 @@ public final class StatusCommand implements Callable<Integer> {
 
     @Option(
             names = "--ignore-problems",
-            description = "Exit with 0 if there is a leader and every member answers. For hosts, it needs --group.")
+            description = "Exit with 0 if there is one leader and every member answers. For hosts, it needs --group.")
     private boolean ignoresProblems;
 
     @Option(names = "--ignore-risks", description = "Show risks, but exit with 0 if nothing else is wrong.")
@@ -171,7 +171,7 @@ public final class StatusCommand implements Callable<Integer> {
                     .println("Members without a term are connected, but were not asked: their HTTP is on loopback.");
             cluster.out().println("To see their problems, run this on their machines, or use --client.");
         }
-        return isOneCluster(nodes)
+        return hasNoConflict(nodes)
                 && verdict.hasLeader()
                 && isAcceptable(nodes)
                 && (ignoresProblems || !verdict.isAlarm());
@@ -217,12 +217,24 @@ public final class StatusCommand implements Callable<Integer> {
         errors.flush();
     }
 
-    private boolean isOneCluster(Map<String, ServerView> nodes) {
-        Optional<String> problem = MixedClusters.among(nodes);
+    private boolean hasNoConflict(Map<String, ServerView> nodes) {
+        Optional<String> problem = MixedClusters.among(nodes).or(() -> severalLeaders(nodes));
         PrintWriter errors = Objects.requireNonNull(command).commandLine().getErr();
         problem.ifPresent(text -> errors.println("error: " + Output.printable(text)));
         errors.flush();
         return problem.isEmpty();
+    }
+
+    /** A former leader whose Raft thread hangs reports no problem for its first few election timeouts. */
+    private static Optional<String> severalLeaders(Map<String, ServerView> nodes) {
+        List<String> leaders = nodes.keySet().stream()
+                .filter(id ->
+                        "leader".equals(Objects.requireNonNull(nodes.get(id)).role()))
+                .toList();
+        return leaders.size() < 2
+                ? Optional.empty()
+                : Optional.of("several members report that they lead: " + String.join(", ", leaders)
+                        + ". The one with the highest term leads. If this lasts, the others hang");
     }
 
     private static List<Risk> risks(Map<String, ServerView> nodes) {
