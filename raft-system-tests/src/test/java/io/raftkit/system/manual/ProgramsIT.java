@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
+import io.raftkit.cli.Main;
 import io.raftkit.fixtures.Counter;
 import io.raftkit.fixtures.Eventually;
 import io.raftkit.model.NodeId;
@@ -14,6 +15,11 @@ import io.raftkit.testkit.contract.LoopbackPorts;
 import io.raftkit.transport.netty.TlsOptions;
 import java.io.File;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -100,7 +106,13 @@ class ProgramsIT {
         assertThat(programs)
                 .as("listings with a main method; run a new one in a test, and name it here")
                 .containsExactlyInAnyOrder(
-                        "BankServer", "Teller", "WithBuilder", "WithDagger", "CounterClient", "CounterAdministrator");
+                        "BankServer",
+                        "Teller",
+                        "WithBuilder",
+                        "WithDagger",
+                        "WithPorts",
+                        "CounterClient",
+                        "CounterAdministrator");
     }
 
     /** One test for all servers, so that they share the pause. */
@@ -157,6 +169,39 @@ class ProgramsIT {
                     .doesNotContain(" WARN ", " ERROR ", "Exception", "serves requests again")
                     .containsOnlyOnce(" is ready")
                     .containsPattern(" raftkit-n\\d-shutdown .* has stopped");
+        }
+    }
+
+    @Test
+    void embeddedNodesAnswerTheirProbesAndTheCommandLine() throws Exception {
+        Path project = compile("ports", "WithPorts", listing("docs/guides/USING.md", "class WithPorts"));
+        List<Integer> clients = Stream.generate(LoopbackPorts::next).limit(3).toList();
+        List<Integer> probes = Stream.generate(LoopbackPorts::next).limit(3).toList();
+        for (int i = 0; i < 3; i++) {
+            int probe = probes.get(i);
+            start(project, CLASS_PATH, "WithPorts", "n" + (i + 1), "" + clients.get(i), "" + probe);
+            if (i == 0) {
+                Eventually.holds("n1 answers that it is not ready", () -> readiness(probe) == 503);
+            }
+        }
+        for (int probe : probes) {
+            Eventually.holds("a ready node at port " + probe, () -> readiness(probe) == 200);
+        }
+
+        String client = "--client=n1=:" + clients.get(0);
+        Eventually.holds(
+                "raftkit allows n2 to stop", () -> Main.commandLine().execute("status", "--can-stop=n2", client) == 0);
+        terminals.get(1).stop();
+        assertThat(terminals.get(1).printed()).contains("n2 has stopped");
+    }
+
+    /** The status of the probe's answer; 0 if nothing listens yet. */
+    private static int readiness(int port) throws IOException {
+        URL probe = URI.create("http://127.0.0.1:" + port + "/ready").toURL();
+        try {
+            return ((HttpURLConnection) probe.openConnection(Proxy.NO_PROXY)).getResponseCode();
+        } catch (ConnectException e) {
+            return 0;
         }
     }
 
@@ -250,7 +295,8 @@ class ProgramsIT {
                 "</artifactId></dependency><dependency><groupId>io.raftkit</groupId><artifactId>",
                 "raft-storage-mapdb",
                 "raft-snapshot",
-                "raft-transport-netty");
+                "raft-transport-netty",
+                "raft-client");
         String compiler = "<artifactId>maven-compiler-plugin</artifactId>";
         SeparateMaven.write(
                 project.resolve("pom.xml"),
@@ -258,7 +304,7 @@ class ProgramsIT {
                         .replace("raft-server", modules)
                         .replace(compiler, compiler + listing(page, "dagger-compiler")));
         SeparateMaven.write(project.resolve("src/main/java/Counter.java"), example("Counter"));
-        for (String name : List.of("WithBuilder", "WithDagger")) {
+        for (String name : List.of("WithBuilder", "WithDagger", "WithPorts")) {
             SeparateMaven.write(
                     project.resolve("src/main/java/" + name + ".java"),
                     withFreePorts("modules", listing(page, "class " + name)));
