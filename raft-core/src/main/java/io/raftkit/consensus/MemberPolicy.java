@@ -3,6 +3,7 @@ package io.raftkit.consensus;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Member;
 import io.raftkit.model.Suffrage;
+import io.raftkit.phrases.Durations;
 import java.time.Duration;
 
 /**
@@ -24,10 +25,10 @@ public record MemberPolicy(int keepVoters, Duration replaceAfter, Duration remov
         }
         if (replaceAfter.compareTo(Duration.ZERO) <= 0 || replaceAfter.compareTo(LONGEST) > 0) {
             throw new IllegalArgumentException(
-                    "replaceAfter must be more than zero and at most 100 years, but is " + replaceAfter);
+                    "replaceAfter must be more than zero and at most 100 years, but is " + Durations.text(replaceAfter));
         }
         if (removeAfter.isNegative() || removeAfter.compareTo(LONGEST) > 0) {
-            throw new IllegalArgumentException("removeAfter must be from zero to 100 years, but is " + removeAfter);
+            throw new IllegalArgumentException("removeAfter must be from zero to 100 years, but is " + Durations.text(removeAfter));
         }
     }
 

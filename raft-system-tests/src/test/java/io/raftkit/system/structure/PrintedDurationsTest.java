@@ -20,12 +20,11 @@ import org.objectweb.asm.commons.AnalyzerAdapter;
 /** Messages do not show a {@code Duration} in its ISO form, such as {@code PT0.1S}. */
 @Tag("full")
 class PrintedDurationsTest {
-    /** The methods that print the ISO form. Tests of the releases expect most of these texts. Never add one. */
+    /** The methods that print the ISO form. Tests of the releases expect these texts. Never add one. */
     private static final Set<String> RELEASED = Set.of(
             "io/raftkit/Consistency.boundedStaleness",
             "io/raftkit/RaftNodeBuilder.linger",
             "io/raftkit/consensus/LeadershipTransfer.expire",
-            "io/raftkit/consensus/MemberPolicy.<init>",
             "io/raftkit/model/RaftConfig.<init>",
             "io/raftkit/transport/netty/Handshake.expire");
 
