@@ -131,6 +131,7 @@ public final class OtherServers {
             if (client == null) {
                 HttpClient.Builder builder = HttpClient.newBuilder()
                         .version(HttpClient.Version.HTTP_1_1)
+                        .proxy(HttpClient.Builder.NO_PROXY)
                         .connectTimeout(CONNECT_LIMIT);
                 client = (https == null ? builder : builder.sslContext(https.context())).build();
             }
