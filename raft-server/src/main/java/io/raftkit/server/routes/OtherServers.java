@@ -13,15 +13,18 @@ import io.raftkit.server.setup.ServerPlan;
 import io.raftkit.transport.netty.HostPort;
 import io.raftkit.transport.netty.tls.HttpsTrust;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.net.http.HttpClient;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
@@ -32,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  * connect. A request is forwarded only once: the other server answers or refuses it.
  *
  * <p>A server that serves plain HTTP still uses HTTPS to reach servers that require it. A server with HTTPS never sends
- * a token in the clear.
+ * a token in the clear. Like all connections between members, these are direct: the JVM's web proxy must not get
+ * tokens.
  */
 public final class OtherServers {
     /** How an HTTPS port refuses plain HTTP, without reading the request. */
@@ -90,22 +94,41 @@ public final class OtherServers {
         return new OtherServers(listed, defaults, advertised, clients, path);
     }
 
-    /** Two HTTP clients: one for this server's scheme (HTTP or HTTPS), and one for servers that demand HTTPS. */
+    /**
+     * A server to which a request is sent.
+     *
+     * @param address its address as configured or advertised
+     * @param dialled the same address, or its IP address if the name does not {@linkplain #fitsInUri fit in a URI}
+     */
+    private record Target(NodeId id, HostPort address, HostPort dialled) {}
+
+    /** The HTTP clients: one for plain HTTP, and those for HTTPS. */
     private static final class Clients {
-        private final LazyClient own;
+        private static final String SHARED = "";
+
+        private final LazyClient plain = new LazyClient(null);
+        private final Map<String, LazyClient> secure = new HashMap<>();
+        private final boolean isHttps;
         private final Supplier<Optional<HttpsTrust>> trust;
-        private @Nullable LazyClient secure;
 
         Clients(boolean isHttps, Supplier<Optional<HttpsTrust>> trust) {
-            this.own = new LazyClient(isHttps ? trust.get().orElseThrow() : null);
+            this.isHttps = isHttps;
             this.trust = trust;
         }
 
-        synchronized Optional<LazyClient> secure() {
-            if (secure == null) {
-                secure = trust.get().map(LazyClient::new).orElse(null);
-            }
-            return Optional.ofNullable(secure);
+        /** The client for this server's own scheme. */
+        LazyClient own(Target target) {
+            return isHttps ? secure(target).orElseThrow() : plain;
+        }
+
+        /**
+         * A server whose name was replaced by an IP address gets a client of its own. A client reuses connections and
+         * TLS sessions by address, without a new check of the certificate, and two names may lead to one IP address.
+         */
+        synchronized Optional<LazyClient> secure(Target target) {
+            String key = target.dialled.equals(target.address) ? SHARED : target.id.value();
+            return Optional.ofNullable(secure.computeIfAbsent(
+                    key, absent -> trust.get().map(LazyClient::new).orElse(null)));
         }
     }
 
@@ -118,13 +141,13 @@ public final class OtherServers {
             this.https = https;
         }
 
-        /** The base URL of a server. With HTTPS, also requires the server's certificate to contain its node id. */
-        String origin(NodeId server, HostPort address) {
+        /** The start of a server's URL. With HTTPS, also requires the server's certificate to contain its node id. */
+        String scheme(Target target) {
             if (https == null) {
-                return "http://" + address;
+                return "http://";
             }
-            https.expect(address.host(), address.port(), server);
-            return "https://" + address;
+            https.expect(target.dialled.host(), target.dialled.port(), target.id);
+            return "https://";
         }
 
         synchronized HttpClient get() {
@@ -163,19 +186,57 @@ public final class OtherServers {
         if (address == null || request.header(PASSED_ON) != null) {
             return Optional.empty();
         }
-        return Optional.of(send(clients.own, to, address, request).thenCompose(answer -> {
-            boolean needsHttps =
-                    answer.status() == HttpResponse.BAD_REQUEST && answer.body().equals(Bytes.utf8(NEEDS_HTTPS));
-            LazyClient secure = needsHttps ? clients.secure().orElse(null) : null;
-            return secure == null ? CompletableFuture.completedFuture(answer) : send(secure, to, address, request);
-        }));
+        return Optional.of(
+                fitsInUri(address) ? send(new Target(to, address, address), request) : sendByIp(to, address, request));
     }
 
-    private CompletableFuture<HttpResponse> send(LazyClient client, NodeId to, HostPort address, HttpRequest request) {
-        String origin = client.origin(to, address);
+    /**
+     * Whether the JDK's client accepts the host. It refuses some names that Docker assigns: {@code app_kv} for its
+     * underscore, and {@code kv.1.0task} because the last label begins with a digit.
+     */
+    private static boolean fitsInUri(HostPort address) {
+        try {
+            return new URI("http://" + address).getHost() != null;
+        } catch (URISyntaxException e) {
+            return false;
+        }
+    }
+
+    /** Looks the name up on a thread of its own, because a silent name server must not block the event loop. */
+    private CompletableFuture<HttpResponse> sendByIp(NodeId to, HostPort address, HttpRequest request) {
+        return CompletableFuture.supplyAsync(() -> Addresses.resolve(address), OtherServers::startLookup)
+                .completeOnTimeout(address.toSocketAddress(), ANSWER_LIMIT.toNanos(), TimeUnit.NANOSECONDS)
+                .thenCompose(found -> {
+                    if (found.isUnresolved()) {
+                        return CompletableFuture.completedFuture(HttpResponse.problem(
+                                HttpResponse.UNAVAILABLE,
+                                "the host name " + address.host() + " of node " + to + " does not resolve"));
+                    }
+                    HostPort dialled = new HostPort(found.getAddress().getHostAddress(), address.port());
+                    return send(new Target(to, address, dialled), request);
+                });
+    }
+
+    private static void startLookup(Runnable lookup) {
+        Thread thread = new Thread(lookup, "raftkit-http-lookup");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private CompletableFuture<HttpResponse> send(Target to, HttpRequest request) {
+        return send(clients.own(to), to, request).thenCompose(answer -> {
+            boolean needsHttps =
+                    answer.status() == HttpResponse.BAD_REQUEST && answer.body().equals(Bytes.utf8(NEEDS_HTTPS));
+            LazyClient secure = needsHttps ? clients.secure(to).orElse(null) : null;
+            return secure == null ? CompletableFuture.completedFuture(answer) : send(secure, to, request);
+        });
+    }
+
+    private CompletableFuture<HttpResponse> send(LazyClient client, Target to, HttpRequest request) {
+        String scheme = client.scheme(to);
         String query = request.rawQuery() == null ? "" : "?" + request.rawQuery();
         java.net.http.HttpRequest.Builder copy = java.net.http.HttpRequest.newBuilder(
-                        URI.create(origin + prefix + request.rawPath() + query))
+                        URI.create(scheme + to.dialled + prefix + request.rawPath() + query))
                 .timeout(ANSWER_LIMIT)
                 .method(
                         request.method(),
@@ -191,11 +252,19 @@ public final class OtherServers {
                         new HttpResponse(answer.statusCode(), headers(answer.headers()), Bytes.wrap(answer.body())))
                 .exceptionally(failure -> HttpResponse.problem(
                         HttpResponse.UNAVAILABLE,
-                        "node " + to + " does not answer at " + origin
+                        "node " + to.id + " does not answer at " + scheme + to.address
                                 + (request.method().equals("GET") ? "" : "; the request may or may not take effect")
-                                + (failure.getCause() instanceof SSLException
-                                        ? ": if it lacks --https, ask it directly"
-                                        : "")));
+                                + tlsProblem(failure)));
+    }
+
+    /** Explains a failure of TLS; empty for other failures. */
+    private static String tlsProblem(Throwable failure) {
+        for (Throwable each = failure; each != null; each = each.getCause()) {
+            if (each instanceof CertificateException) {
+                return ": its certificate is refused: " + each.getMessage();
+            }
+        }
+        return failure.getCause() instanceof SSLException ? ": if it lacks --https, ask it directly" : "";
     }
 
     private static Map<String, String> headers(HttpHeaders answer) {
