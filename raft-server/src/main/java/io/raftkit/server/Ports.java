@@ -18,6 +18,7 @@ import io.raftkit.server.routes.ServerRoutes;
 import io.raftkit.server.settings.ServerSpec;
 import io.raftkit.server.settings.Settings;
 import io.raftkit.server.setup.Addresses;
+import io.raftkit.server.setup.ClusterNode;
 import io.raftkit.server.setup.ServerPlan;
 import io.raftkit.transport.netty.HostPort;
 import io.raftkit.transport.netty.NettyTransport;
@@ -26,6 +27,7 @@ import io.raftkit.transport.netty.tls.HttpsTrust;
 import io.raftkit.transport.netty.tls.TlsSecurity;
 import java.io.IOException;
 import java.net.ServerSocket;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -42,6 +44,7 @@ final class Ports implements AutoCloseable {
 
     private static final Duration HANDSHAKE_LIMIT = Duration.ofSeconds(10);
     private static final String MOUNTED = "the application's web server";
+    private static final int FIRST_UNPRIVILEGED_PORT = 1024;
 
     private final ServerSpec spec;
     private final ServerPlan plan;
@@ -71,29 +74,65 @@ final class Ports implements AutoCloseable {
         this.served = served;
     }
 
-    /** Fails early if a port is in use. The ports themselves are opened only after the data has been opened. */
-    static void requireFree(ServerSpec spec) {
-        ServerPlan plan = spec.plan();
+    /** The addresses at which the server listens, by their cluster file field or setting. */
+    private static Map<String, HostPort> wanted(ServerSpec spec) {
+        ClusterNode self = spec.plan().self();
         HostPort listen = spec.network().listen();
-        Map<String, @Nullable HostPort> wanted = new LinkedHashMap<>();
+        Map<String, HostPort> wanted = new LinkedHashMap<>();
         if (spec.network().tcp() != null) {
-            wanted.put(
-                    listen == null ? "addr" : "listen",
-                    listen == null ? plan.self().address() : listen);
+            wanted.put(listen == null ? "addr" : "listen", listen == null ? self.address() : listen);
         }
-        wanted.put("http", plan.self().http());
-        wanted.put("clients", plan.self().clients());
-        wanted.forEach((field, address) -> {
-            if (address != null) {
-                try (ServerSocket probe = new ServerSocket()) {
-                    probe.setReuseAddress(true);
-                    probe.bind(Addresses.resolve(address));
-                } catch (IOException e) {
-                    throw new TransportException(
-                            plan.cannotListen(field, address, e).in(spec.spelling()), e);
-                }
+        Optional.ofNullable(self.http()).ifPresent(address -> wanted.put("http", address));
+        Optional.ofNullable(self.clients()).ifPresent(address -> wanted.put("clients", address));
+        return wanted;
+    }
+
+    /** Fails if one of the server's own names is unknown. Other checks would take it for a remote address. */
+    static void requireKnownNames(ServerSpec spec) {
+        wanted(spec).forEach((field, address) -> {
+            if (Addresses.resolve(address).isUnresolved()) {
+                throw cannotListen(spec, field, address, new UnknownHostException(address.host()));
             }
         });
+    }
+
+    /** Fails early if a port is in use. The ports themselves are opened only after the data has been opened. */
+    static void requireFree(ServerSpec spec) {
+        wanted(spec).forEach((field, address) -> {
+            try {
+                tryOut(address);
+            } catch (IOException e) {
+                throw cannotListen(spec, field, address, e);
+            }
+        });
+    }
+
+    private static void tryOut(HostPort address) throws IOException {
+        try (ServerSocket probe = new ServerSocket()) {
+            probe.setReuseAddress(true);
+            probe.bind(Addresses.resolve(address));
+        }
+    }
+
+    private static TransportException cannotListen(ServerSpec spec, String field, HostPort address, IOException cause) {
+        boolean isKnown = !Addresses.resolve(address).isUnresolved();
+        String reason =
+                isKnown ? String.valueOf(cause.getMessage()) : "the host name " + address.host() + " does not resolve";
+        String remedy = isKnown ? remedy(address) : "add the name to DNS or the hosts file";
+        return new TransportException(
+                spec.plan().cannotListen(field, address, reason, remedy).in(spec.spelling()), cause);
+    }
+
+    /** Tries another port of the address, because only a translated message tells why a bind has failed. */
+    private static String remedy(HostPort address) {
+        try {
+            tryOut(new HostPort(address.host(), 0));
+        } catch (IOException e) {
+            return "check that " + address.host() + " is an address of this machine";
+        }
+        return address.port() < FIRST_UNPRIVILEGED_PORT
+                ? "check that this user may open the port, stop the process that uses it"
+                : "stop the process that uses the port";
     }
 
     /** Opens the ports of a node or host that has started. */
@@ -120,8 +159,7 @@ final class Ports implements AutoCloseable {
             try {
                 http = HttpApi.bind(forHttp, https);
             } catch (IOException e) {
-                throw new TransportException(
-                        plan.cannotListen("http", forHttp, e).in(spec.spelling()), e);
+                throw cannotListen(spec, "http", forHttp, e);
             }
             httpAddress = new HostPort(forHttp.host(), http.port());
             http.serve(handler, security.accessAt(forHttp), served::probe);

@@ -65,6 +65,7 @@ public final class RaftServer implements AutoCloseable {
     /** Checks the settings and the ports before it opens the directory, so that a refused start changes no data. */
     RaftServer(ServerSpec spec) {
         this.spec = spec;
+        Ports.requireKnownNames(spec);
         this.security = new Security(spec);
         Ports.requireFree(spec);
         this.timer = timer("raftkit-" + spec.id() + "-server");

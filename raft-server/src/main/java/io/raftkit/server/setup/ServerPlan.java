@@ -4,7 +4,6 @@ import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
 import io.raftkit.transport.netty.HostPort;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -117,12 +116,13 @@ public record ServerPlan(
     }
 
     /** The error for an address that cannot be bound. {@code field} is its cluster file field or setting. */
-    public Explanation cannotListen(String field, HostPort address, IOException cause) {
+    public Explanation cannotListen(String field, HostPort address, String reason, String remedy) {
         return Explanation.of(
-                "node {} cannot listen on {} ({}): stop the process that uses the port, or {}",
+                "node {} cannot listen on {} ({}): {}, or {}",
                 self.id(),
                 address,
-                String.valueOf(cause.getMessage()),
+                reason,
+                remedy,
                 choosingAnother(field));
     }
 
