@@ -6,6 +6,7 @@ import io.raftkit.cli.cluster.Deployment;
 import io.raftkit.cli.cluster.HostsAccess;
 import io.raftkit.cli.cluster.LostHosts;
 import io.raftkit.cli.cluster.ServerView;
+import io.raftkit.cli.terminal.NewPathConverter;
 import io.raftkit.client.BackupSource;
 import io.raftkit.client.jobs.SurveyedGroup;
 import io.raftkit.model.GroupId;
@@ -41,7 +42,10 @@ import picocli.CommandLine.Parameters;
             "Exit codes: 0 if the file is complete, 1 if there is none or groups may be missing, 2 on wrong usage."
         })
 public final class BackupCommand implements Callable<Integer> {
-    @Parameters(paramLabel = "FILE", description = "The new file; with --all-groups, a new or empty directory.")
+    @Parameters(
+            paramLabel = "FILE",
+            converter = NewPathConverter.class,
+            description = "The new file; with --all-groups, a new or empty directory.")
     private Path file = Path.of("");
 
     @Mixin

@@ -1,5 +1,6 @@
 package io.raftkit.cli.backup;
 
+import io.raftkit.cli.terminal.NewPathConverter;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.LogId;
@@ -50,7 +51,12 @@ final class ExportCommand implements Callable<Integer> {
             description = "The data directory of a server, or the directory of its snapshots.")
     private Path data = Path.of("");
 
-    @Option(names = "--file", required = true, paramLabel = "FILE", description = "The new file.")
+    @Option(
+            names = "--file",
+            required = true,
+            paramLabel = "FILE",
+            converter = NewPathConverter.class,
+            description = "The new file.")
     private Path file = Path.of("");
 
     @Option(names = "--group", paramLabel = "NAME", description = "If the server is a host of groups: the group.")

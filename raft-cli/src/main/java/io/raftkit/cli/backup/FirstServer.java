@@ -1,5 +1,6 @@
 package io.raftkit.cli.backup;
 
+import io.raftkit.cli.terminal.NewPathConverter;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
@@ -42,7 +43,12 @@ final class FirstServer {
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec command;
 
-    @Option(names = "--data", required = true, paramLabel = "DIR", description = "The new data directory.")
+    @Option(
+            names = "--data",
+            required = true,
+            paramLabel = "DIR",
+            converter = NewPathConverter.class,
+            description = "The new data directory.")
     private Path data = Path.of("");
 
     @Option(

@@ -1,6 +1,7 @@
 package io.raftkit.cli.backup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftkit.cli.terminal.NewPathConverter;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
@@ -44,7 +45,11 @@ final class RecoverUntil {
             description = "The last entry to keep, by its index or a time such as 2026-03-01T09:30:00Z.")
     private String until = "";
 
-    @Option(names = "--into", paramLabel = "DIR", description = "With --until and --yes: the new data directory.")
+    @Option(
+            names = "--into",
+            paramLabel = "DIR",
+            converter = NewPathConverter.class,
+            description = "With --until and --yes: the new data directory.")
     private @Nullable Path into;
 
     @Option(

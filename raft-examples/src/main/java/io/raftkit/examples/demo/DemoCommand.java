@@ -2,6 +2,7 @@ package io.raftkit.examples.demo;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.raftkit.cli.terminal.NewPathConverter;
 import io.raftkit.server.setup.ServerDirectory;
 import io.raftkit.server.ui.LiveServer;
 import java.io.IOException;
@@ -38,6 +39,7 @@ public final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--dir",
             paramLabel = "DIR",
+            converter = NewPathConverter.class,
             description = "The directory for the nodes' data, new or empty. Default: a new temporary directory.")
     private @Nullable Path directory;
 

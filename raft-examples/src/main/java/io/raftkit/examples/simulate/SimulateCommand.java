@@ -3,6 +3,7 @@ package io.raftkit.examples.simulate;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.raftkit.cli.terminal.DurationConverter;
+import io.raftkit.cli.terminal.NewPathConverter;
 import io.raftkit.examples.kv.Commands;
 import io.raftkit.examples.kv.KeyValueStore;
 import io.raftkit.examples.kv.Queries;
@@ -77,7 +78,11 @@ public final class SimulateCommand implements Callable<Integer> {
             description = "The number of clients. Each sends one request after another. Default: 3.")
     private int clients = 3;
 
-    @Option(names = "--html", paramLabel = "FILE", description = "Write an HTML page that shows the run.")
+    @Option(
+            names = "--html",
+            paramLabel = "FILE",
+            converter = NewPathConverter.class,
+            description = "Write an HTML page that shows the run.")
     private @Nullable Path html;
 
     @Option(

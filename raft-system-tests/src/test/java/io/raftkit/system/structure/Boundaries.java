@@ -135,6 +135,7 @@ public final class Boundaries {
                             "cli.backup.RocksDbStates",
                             "cli.cluster.BenchCommand",
                             "cli.terminal.DurationConverter",
+                            "cli.terminal.NewPathConverter",
                             "server.setup.BadInputException",
                             "server.setup.ServerDirectory",
                             "server.ui.LiveCluster",
