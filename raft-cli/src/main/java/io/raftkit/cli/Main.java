@@ -64,11 +64,17 @@ import picocli.CommandLine.UnmatchedArgumentException;
             "  raftkit storage verify --data DIR                 check the log of a node",
             "  raftkit recover --data DIR                        recover from the permanent loss of a majority",
             "",
-            "Exit codes: 0 on success, 1 on failure, 2 on wrong usage."
+            "Exit codes: 0 on success, 1 on failure, 2 on wrong usage, 74 or 141 if only the output was lost."
         })
 public final class Main {
     private static final int HELP_COLUMNS = 110;
     private static final String LOG_SETTINGS = "logback.configurationFile";
+
+    /** {@code EX_IOERR} of sysexits.h. */
+    private static final int OUTPUT_LOST = 74;
+
+    /** The code that a shell reports for a program that SIGPIPE has ended. */
+    private static final int PIPE_CLOSED = 141;
 
     private Main() {}
 
@@ -112,6 +118,7 @@ public final class Main {
                 .registerConverter(NodeId.class, parsedBy(NodeId::of))
                 .registerConverter(GroupId.class, parsedBy(GroupId::of))
                 .registerConverter(Endpoint.class, parsedBy(Endpoint::parse))
+                .setExecutionStrategy(Main::runAndCheckOutput)
                 .setParameterExceptionHandler(Main::onWrongUsage)
                 .setExecutionExceptionHandler(Main::onFailure);
         addHelp(program);
@@ -139,6 +146,25 @@ public final class Main {
                 throw new CommandLine.TypeConversionException(String.valueOf(e.getMessage()));
             }
         };
+    }
+
+    /**
+     * Runs the command to its end even if its output is lost, so that no change is left half done. Lost output has exit
+     * codes of its own, because 1 would tell a script that the change has failed.
+     */
+    private static int runAndCheckOutput(ParseResult arguments) {
+        int code = new CommandLine.RunLast().execute(arguments);
+        List<CommandLine> commands = arguments.asCommandLineList();
+        CommandLine command = commands.get(commands.size() - 1);
+        if (!Output.of(command.getCommandSpec()).hasFailed()) {
+            return code;
+        }
+        if (Output.isClosedPipe()) {
+            return code == 0 ? PIPE_CLOSED : code; // without a message, as other programs end before 'head'
+        }
+        printError(
+                command, (code == 0 ? "the command has succeeded, but its" : "the") + " output could not be written");
+        return code == 0 ? OUTPUT_LOST : code;
     }
 
     private static int onWrongUsage(ParameterException e, String[] arguments) {

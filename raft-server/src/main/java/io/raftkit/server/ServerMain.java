@@ -16,6 +16,9 @@ final class ServerMain {
     static void run(RaftServerBuilder builder, String... arguments) throws InterruptedException {
         if (TextSources.asksForHelp(List.of(arguments))) {
             System.out.println(Settings.help());
+            if (System.out.checkError()) {
+                exit("the output could not be written");
+            }
             return;
         }
         try {

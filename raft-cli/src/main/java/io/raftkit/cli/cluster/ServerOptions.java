@@ -241,7 +241,7 @@ public class ServerOptions {
 
     /** Prints {@code table}, or {@code document} with {@code --json}. */
     void print(JsonNode document, Table table) {
-        (isJson ? document.toPrettyString() : table.toString()).lines().forEach(out()::println);
+        out().printLines(isJson ? document.toPrettyString() : table.toString());
     }
 
     /** Prints a progress message, except with {@code --json}. */

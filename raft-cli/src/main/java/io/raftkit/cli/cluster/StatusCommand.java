@@ -128,7 +128,7 @@ public final class StatusCommand implements Callable<Integer> {
 
     private int watch(View view) throws IOException, InterruptedException {
         boolean isHealthy = view.show();
-        while (isWatching) {
+        while (isWatching && !cluster.out().hasFailed()) {
             TimeUnit.SECONDS.sleep(1);
             cluster.out().println("");
             isHealthy = view.show();

@@ -259,6 +259,8 @@ class ArchitectureTest {
                 .that()
                 .doNotHaveFullyQualifiedName("io.raftkit.cli.backup.ProgressBar") // the commands print through picocli
                 .and()
+                .doNotHaveFullyQualifiedName("io.raftkit.cli.terminal.Output") // only asks whether a write has failed
+                .and()
                 .doNotHaveFullyQualifiedName("io.raftkit.server.ServerMain")
                 .and()
                 .doNotHaveFullyQualifiedName("io.raftkit.testkit.contract.GapReport") // a test may have no logger
