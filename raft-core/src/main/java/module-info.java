@@ -38,7 +38,8 @@ module io.raftkit.core {
     exports io.raftkit.deployment to
             io.raftkit.cli,
             io.raftkit.client,
-            io.raftkit.server;
+            io.raftkit.server,
+            io.raftkit.transport.netty;
     exports io.raftkit.machines to
             io.raftkit.client;
     exports io.raftkit.phrases to

@@ -51,6 +51,11 @@ public final class Lineage {
                 VARIANT | (random & LOW_RANDOM) | (backup << HASH_BITS) | parent(parent)));
     }
 
+    /** Whether two servers belong to different clusters. False while either has no cluster yet. */
+    public static boolean areDifferent(ClusterId own, ClusterId theirs) {
+        return !theirs.equals(own) && !own.equals(ClusterId.NONE) && !theirs.equals(ClusterId.NONE);
+    }
+
     /** Whether {@code later} comes from {@code earlier} by one or two recoveries or restores. */
     public static boolean supersedes(ClusterId later, ClusterId earlier) {
         long hash = hash(earlier);

@@ -1,6 +1,7 @@
 package io.raftkit.memory;
 
 import io.raftkit.consensus.Message;
+import io.raftkit.deployment.Lineage;
 import io.raftkit.error.TransportException;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
@@ -141,9 +142,7 @@ public final class MemoryNetwork {
 
         /** Whether the servers belong to the same cluster, or one of them has none yet. */
         boolean acceptsClusterOf(Port other) {
-            ClusterId here = cluster;
-            ClusterId there = other.cluster;
-            return here.equals(there) || here.equals(ClusterId.NONE) || there.equals(ClusterId.NONE);
+            return !Lineage.areDifferent(cluster, other.cluster);
         }
 
         @Override

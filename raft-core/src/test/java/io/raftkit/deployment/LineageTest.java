@@ -11,13 +11,33 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LineageTest {
     private static final List<Member> MEMBERS = List.of(new Member(NodeId.of("n1"), "n1:7000", Incarnation.UNKNOWN));
     private static final Configuration FIRST = Configuration.bootstrap(MEMBERS);
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+        none, none, false
+        none, a,    false
+        a,    none, false
+        a,    a,    false
+        a,    b,    true
+        b,    a,    true
+        """)
+    void clustersDifferOnlyIfBothAreKnown(String own, String theirs, boolean areDifferent) {
+        assertThat(Lineage.areDifferent(cluster(own), cluster(theirs))).isEqualTo(areDifferent);
+    }
+
+    /** A new object for each call, as after decoding a message. */
+    private static ClusterId cluster(String name) {
+        return new ClusterId(name.equals("none") ? ClusterId.NONE.value() : new UUID(1, name.charAt(0)));
+    }
 
     @ParameterizedTest
     @ValueSource(longs = {0, -1})

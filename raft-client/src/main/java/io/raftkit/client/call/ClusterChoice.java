@@ -93,7 +93,7 @@ final class ClusterChoice {
     boolean accepts(NodeId server, ClusterId named) {
         if (!chosen.equals(ClusterId.NONE)) {
             isSuperseded |= supersedes(named, chosen);
-            return named.equals(ClusterId.NONE) || named.equals(chosen);
+            return !Lineage.areDifferent(chosen, named);
         }
         if (named.equals(ClusterId.NONE)) {
             answers.remove(server);

@@ -12,6 +12,7 @@ import io.raftkit.client.protocol.Failure;
 import io.raftkit.client.protocol.Frame;
 import io.raftkit.client.protocol.Frame.Kind;
 import io.raftkit.client.protocol.Requests;
+import io.raftkit.deployment.Lineage;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.NodeId;
@@ -124,9 +125,7 @@ public final class ClientAuthorizer implements RiskSource {
         } else if (!hello.server().equals(server) && !hello.acceptsAnyServer()) {
             refusal = new Refusal(
                     Remedy.ANOTHER_SERVER, Phrase.OTHER_SERVER + server.value() + Phrase.NOT_EXPECTED + hello.server());
-        } else if (!hello.cluster().equals(ClusterId.NONE)
-                && !cluster.equals(ClusterId.NONE)
-                && !hello.cluster().equals(cluster)) {
+        } else if (Lineage.areDifferent(cluster, hello.cluster())) {
             refusal = new Refusal(
                     Remedy.NEW_CLIENT,
                     server.value() + Phrase.SERVER_OF_CLUSTER + cluster + Phrase.NOT_EXPECTED + "to "

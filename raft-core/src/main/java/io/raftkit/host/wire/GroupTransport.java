@@ -2,6 +2,7 @@ package io.raftkit.host.wire;
 
 import io.raftkit.consensus.HostMessage;
 import io.raftkit.consensus.Message;
+import io.raftkit.deployment.Lineage;
 import io.raftkit.host.loops.Timers;
 import io.raftkit.host.wire.AddressBook.Names;
 import io.raftkit.model.ClockReading;
@@ -10,7 +11,6 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Risk;
-import io.raftkit.runtime.node.Peers;
 import io.raftkit.spi.Envelope;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.RiskSource;
@@ -224,7 +224,7 @@ final class GroupTransport implements Transport, RiskSource {
 
     private boolean isOfOtherCluster(NodeId from, ClusterId theirs) {
         ClusterId own = cluster;
-        if (!Peers.areDifferent(own, theirs)) {
+        if (!Lineage.areDifferent(own, theirs)) {
             return false;
         }
         if (!hasLoggedOtherCluster) {

@@ -106,7 +106,7 @@ public final class ForeignClusterDetector {
     /** Records a server's cluster id, which is {@link ClusterId#NONE} if the server has no data. */
     public void met(NodeId peer, ClusterId theirs) {
         ClusterId own = peers.cluster();
-        if (!Peers.areDifferent(own, theirs)) {
+        if (!Lineage.areDifferent(own, theirs)) {
             strangers.remove(peer);
             return;
         }

@@ -1,6 +1,7 @@
 package io.raftkit.runtime.node;
 
 import io.raftkit.consensus.Message;
+import io.raftkit.deployment.Lineage;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
@@ -179,11 +180,6 @@ public final class Peers {
 
     /** Whether a sender belongs to another cluster than this node. */
     public boolean isForeign(ClusterId theirs) {
-        return areDifferent(cluster, theirs);
-    }
-
-    /** Whether two servers belong to different clusters. False while either has no cluster yet. */
-    public static boolean areDifferent(ClusterId own, ClusterId theirs) {
-        return !theirs.equals(own) && !own.equals(ClusterId.NONE) && !theirs.equals(ClusterId.NONE);
+        return Lineage.areDifferent(cluster, theirs);
     }
 }

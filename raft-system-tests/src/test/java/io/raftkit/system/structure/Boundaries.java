@@ -62,10 +62,13 @@ public final class Boundaries {
      * name libraries whose version does not fit. The client shares frames and security with the transport, and its port
      * checks session requests. Server and command line share backups and the data directory. Testkit and benchmarks
      * step the algorithm without a node. The starter leaves a bean alone that another node has. Locks ask
-     * whether there is a leader, and maps have their values checked for renamed fields.
+     * whether there is a leader, and maps have their values checked for renamed fields. The transport compares cluster
+     * ids as the node does.
      */
     static final Map<String, Set<String>> SHARED = Map.ofEntries(
-            Map.entry("raft-transport-netty", Set.of("libraries.DirectMemory", "libraries.Library", "phrases.Phrase")),
+            Map.entry(
+                    "raft-transport-netty",
+                    Set.of("deployment.Lineage", "libraries.DirectMemory", "libraries.Library", "phrases.Phrase")),
             Map.entry("raft-coordination", Set.of("phrases.Phrase", "session.LeaderAwareLink", "shapes.StoredScope")),
             Map.entry(
                     "raft-storage-mapdb",

@@ -33,14 +33,14 @@ record Layer(String packages, List<Layer> mayUse) {
     static final Layer SESSION = layer("session..", MODEL, ERROR, SPI, MACHINES);
     static final Layer RUNTIME =
             layer("runtime..", DEPLOYMENT, MODEL, ERROR, CONSENSUS, SPI, DAMAGE, MACHINES, SHAPES, SESSION, LIBRARIES);
-    static final Layer MEMORY = layer("memory..", MODEL, ERROR, CONSENSUS, SPI);
+    static final Layer MEMORY = layer("memory..", DEPLOYMENT, MODEL, ERROR, CONSENSUS, SPI);
     static final Layer HOST = layer("host..", DEPLOYMENT, MODEL, ERROR, CONSENSUS, SPI, DAMAGE, STORE, RUNTIME);
     static final Layer RECOVERY = layer("recovery..", DEPLOYMENT, MODEL, ERROR, CONSENSUS, SPI, RUNTIME);
     static final Layer CODEC = layer("codec..", MODEL, ERROR, CONSENSUS, SPI);
     static final Layer API = layer(
             "", DEPLOYMENT, MODEL, ERROR, CONSENSUS, SPI, MACHINES, SESSION, RUNTIME, HOST, RECOVERY, MEMORY, CODEC);
     static final Layer TYPED = layer("typed..", MODEL, ERROR, SPI, SHAPES, SESSION, API, LIBRARIES);
-    static final Layer NETTY = layer("transport.netty..", MODEL, ERROR, CONSENSUS, SPI, CODEC, LIBRARIES);
+    static final Layer NETTY = layer("transport.netty..", DEPLOYMENT, MODEL, ERROR, CONSENSUS, SPI, CODEC, LIBRARIES);
     static final Layer CLIENT = layer(
             "client..",
             BACKUP,

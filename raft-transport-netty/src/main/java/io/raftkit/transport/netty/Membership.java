@@ -5,6 +5,7 @@ import io.raftkit.codec.Hello.Versions;
 import io.raftkit.codec.HelloResponse;
 import io.raftkit.codec.HelloResponse.Refused;
 import io.raftkit.codec.HelloResponse.Welcome;
+import io.raftkit.deployment.Lineage;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
@@ -133,8 +134,7 @@ record Membership(
      * server is allowed: it may be about to join, or a member of a configuration that has not arrived here yet.
      */
     Optional<String> objection(NodeId peer, ClusterId theirs) {
-        boolean bothKnown = !cluster.equals(ClusterId.NONE) && !theirs.equals(ClusterId.NONE);
-        if (bothKnown && !theirs.equals(cluster)) {
+        if (Lineage.areDifferent(cluster, theirs)) {
             return Optional.of(self().value() + Phrase.PEER_OF_CLUSTER + cluster + Phrase.NOT_EXPECTED + theirs);
         }
         if (peer.equals(self())) {
