@@ -235,6 +235,7 @@ public final class GrpcTransport implements Transport {
         try {
             channel = NettyChannelBuilder.forTarget(peer.address())
                     .usePlaintext()
+                    .proxyDetector(address -> null) // members connect directly, whatever the JVM's web proxy is
                     .disableRetry() // no message may arrive twice
                     .executor(events)
                     .maxInboundMessageSize(MAX_MESSAGE_BYTES)
