@@ -135,13 +135,13 @@ final class Adversary {
     /** Changes the members, sometimes under load. Like an operator, it often removes a server that is cut off. */
     private void change(ScriptedServer leader) {
         List<ScriptedServer> group = groups.around(leader, random);
+        if (oneIn(5)) { // first, because each step can end an expired change, and so alter the configuration
+            explored.command("propose", leader, "x", "y", "z");
+        }
         MemberChanges changes = new MemberChanges(explored, leader.status().configuration(), random);
         List<String> words = oneIn(5) ? changes.removalOutside(group) : changes.draw(opening.hasLeases);
         if (words.isEmpty()) {
             return;
-        }
-        if (oneIn(5)) {
-            explored.command("propose", leader, "x", "y", "z");
         }
         explored.command("change", leader, words);
         switch (random.nextInt(9)) {
