@@ -5,9 +5,12 @@ import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.Member;
+import io.raftkit.model.NodeId;
 import io.raftkit.model.Suffrage;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +47,9 @@ final class LeaderSearch {
 
     /** The index of the newest configuration that a member has reported in this search. */
     private long newestIndex;
+
+    /** The servers that members have reported in this search, and that this server's configuration lacks. */
+    private final Set<NodeId> discovered = new TreeSet<>();
 
     /** The configuration that has admitted this server; null if it has restarted since. */
     private @Nullable Configuration admitting;
@@ -110,6 +116,7 @@ final class LeaderSearch {
         if (isDue && isNeeded()) {
             isSearching = true;
             newestIndex = 0;
+            discovered.clear();
             introduce(Stream.concat(known().endpoints().stream(), mayJoinAgain() ? listed.stream() : Stream.empty()));
         }
     }
@@ -159,9 +166,12 @@ final class LeaderSearch {
     /**
      * Handles a member's answer to the search. Sends that member a join request if this server must join again, and
      * contacts the servers in the answer that this server does not know yet.
+     *
+     * <p>A configuration with a lower index than an earlier answer may have outdated addresses, so it replaces none. It
+     * still counts otherwise, because the entry with the higher index may have been lost.
      */
     void answered(Message.IntroduceResponse response) {
-        if (!isSearching || !isNeeded() || response.index() < newestIndex) {
+        if (!isSearching || !isNeeded()) {
             return;
         }
         if (!response.configuration().concerns(server.self) && asksToJoin()) {
@@ -171,10 +181,12 @@ final class LeaderSearch {
         if (!known().concerns(server.sender())) {
             return;
         }
-        newestIndex = response.index();
+        newestIndex = Math.max(newestIndex, response.index());
         List<Endpoint> unknown = response.configuration().endpoints().stream()
                 .filter(member -> !known().concerns(member.id()))
+                .filter(member -> response.index() == newestIndex || !discovered.contains(member.id()))
                 .toList();
+        unknown.forEach(member -> discovered.add(member.id()));
         if (!unknown.isEmpty()) {
             server.outbox.add(new Effect.Discovered(unknown));
             introduce(unknown.stream());

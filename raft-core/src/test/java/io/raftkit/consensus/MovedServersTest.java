@@ -113,13 +113,25 @@ class MovedServersTest {
     }
 
     @Test
-    void olderAnswersAndThoseOfOtherServersAreIgnored() {
+    void anAnswerWithALowerIndexAddsServersButReplacesNoAddress() {
         TestCore server = TestCore.of(3).reachableAt("new:7000").start();
         askedInFiveTimeouts(server);
         server.receives(N2, new Message.IntroduceResponse(configuration(4), 7));
 
-        assertThat(server.receives(N3, new Message.IntroduceResponse(configuration(5), 6)))
-                .isEmpty();
+        List<Effect> effects = server.receives(N3, new Message.IntroduceResponse(configuration(5), 6));
+
+        assertThat(only(Effect.Discovered.class, effects))
+                .containsExactly(
+                        new Effect.Discovered(configuration(5).endpoints().subList(4, 5)));
+        assertThat(asked(effects)).containsExactly(TestCore.N5);
+    }
+
+    @Test
+    void answersOfServersThatAreNoKnownMembersAreIgnored() {
+        TestCore server = TestCore.of(3).reachableAt("new:7000").start();
+        askedInFiveTimeouts(server);
+        server.receives(N2, new Message.IntroduceResponse(configuration(4), 7));
+
         assertThat(server.receives(TestCore.N4, new Message.IntroduceResponse(configuration(5), 8)))
                 .isEmpty();
     }
