@@ -8,9 +8,9 @@ import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Suffrage;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,8 +48,8 @@ final class LeaderSearch {
     /** The index of the newest configuration that a member has reported in this search. */
     private long newestIndex;
 
-    /** The servers that members have reported in this search, and that this server's configuration lacks. */
-    private final Set<NodeId> discovered = new TreeSet<>();
+    /** The unknown servers that this search has contacted, each with the index of the answer that gave its address. */
+    private final Map<NodeId, Long> discovered = new TreeMap<>();
 
     /** The configuration that has admitted this server; null if it has restarted since. */
     private @Nullable Configuration admitting;
@@ -167,8 +167,8 @@ final class LeaderSearch {
      * Handles a member's answer to the search. Sends that member a join request if this server must join again, and
      * contacts the servers in the answer that this server does not know yet.
      *
-     * <p>A configuration with a lower index than an earlier answer may have outdated addresses, so it replaces none. It
-     * still counts otherwise, because the entry with the higher index may have been lost.
+     * <p>An answer counts even if an earlier one had a higher index, because that entry may have been lost. Only a
+     * higher index repeats the contact with a server: its address may have changed, and the exchange must end.
      */
     void answered(Message.IntroduceResponse response) {
         if (!isSearching || !isNeeded()) {
@@ -184,9 +184,9 @@ final class LeaderSearch {
         newestIndex = Math.max(newestIndex, response.index());
         List<Endpoint> unknown = response.configuration().endpoints().stream()
                 .filter(member -> !known().concerns(member.id()))
-                .filter(member -> response.index() == newestIndex || !discovered.contains(member.id()))
+                .filter(member -> response.index() > discovered.getOrDefault(member.id(), -1L))
                 .toList();
-        unknown.forEach(member -> discovered.add(member.id()));
+        unknown.forEach(member -> discovered.put(member.id(), response.index()));
         if (!unknown.isEmpty()) {
             server.outbox.add(new Effect.Discovered(unknown));
             introduce(unknown.stream());

@@ -126,6 +126,19 @@ class MovedServersTest {
         assertThat(asked(effects)).containsExactly(TestCore.N5);
     }
 
+    /** Otherwise the answer to that contact could cause the next one without end, by way of a join request. */
+    @Test
+    void aSearchContactsAServerAgainOnlyForAHigherIndex() {
+        TestCore server = TestCore.of(3).reachableAt("new:7000").start();
+        askedInFiveTimeouts(server);
+        server.receives(N2, new Message.IntroduceResponse(configuration(4), 7));
+
+        assertThat(server.receives(N3, new Message.IntroduceResponse(configuration(4), 7)))
+                .isEmpty();
+        assertThat(asked(server.receives(N3, new Message.IntroduceResponse(configuration(4), 8))))
+                .containsExactly(TestCore.N4);
+    }
+
     @Test
     void answersOfServersThatAreNoKnownMembersAreIgnored() {
         TestCore server = TestCore.of(3).reachableAt("new:7000").start();
