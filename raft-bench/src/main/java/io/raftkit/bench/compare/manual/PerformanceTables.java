@@ -266,7 +266,7 @@ final class PerformanceTables {
         Figures hashMaps = of("rivals").where(scenario -> !scenario.contender().startsWith("raftkit-bank"));
         double failover = printedNumber("failover", "\\| killed +\\| +\\d+ \\| +(\\d+)");
         return new TextTable()
-                .row("measurement", "RaftKit", "best peer", "ratio in turns")
+                .row("measurement", "RaftKit", "best peer", "ratio, side by side")
                 .row(besidePeer(
                         "the tutorial's bank: one remote client, 1024 concurrent",
                         of("bank").at(1024)))
