@@ -1,8 +1,12 @@
 package io.raftkit.error;
 
 /**
- * A limit in bytes is reached, or the state machine, the links or the disks have too much work waiting. Nothing was
- * appended. Try again when earlier requests are complete.
+ * A request was refused, because a limit on pending requests is reached, or because the state machine, the links or the
+ * disks have too much work waiting. The request had no effect. Try again when earlier requests are complete, and after
+ * a pause if {@link #isBacklog} is true.
+ *
+ * <p>{@code docs/guides/FAILURES.md} lists the reasons for which a command is refused, and the settings that change
+ * them.
  */
 public final class OverloadedException extends RaftException {
     private static final long serialVersionUID = 1;
@@ -20,8 +24,12 @@ public final class OverloadedException extends RaftException {
     }
 
     /**
-     * Whether the state machine, the links or the disks have seconds of work waiting, so that a prompt retry only
-     * prolongs the overload.
+     * Whether a prompt retry would only prolong the overload. A {@code RaftClient} does not retry a query after such a
+     * refusal.
+     *
+     * <p>This is true if the state machine, the links or the disks have seconds of work waiting, or if sessions are
+     * requested faster than the cluster opens them. It is also true if a server has run out of direct memory for an
+     * answer, or a client for a request, because each failed allocation costs a full garbage collection.
      *
      * <p>A node estimates how long its backlog will take. It refuses new queries if the queued ones need more than
      * three quarters of {@code requestTimeout}, and new commands if the queued ones need more than half. For links
