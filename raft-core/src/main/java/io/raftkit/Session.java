@@ -75,7 +75,8 @@ public final class Session implements AutoCloseable {
      * UndecidedException}, and the session keeps sending the command. After {@code orTimeout}, the command is withdrawn
      * unless an attempt may have had an effect.
      *
-     * @throws IllegalArgumentException if the command is longer than {@code maxCommandBytes} less 25 bytes
+     * @throws IllegalArgumentException if the command is longer than a node's {@code maxCommandBytes} less 25 bytes, or
+     *     than half of a client's {@code maxPendingBytes}
      */
     public CompletableFuture<Bytes> propose(Bytes command) {
         return session.propose(command, 0);

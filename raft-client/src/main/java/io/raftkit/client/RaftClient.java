@@ -52,7 +52,7 @@ import java.util.stream.Stream;
  * between 2 and 10 s).
  *
  * <p>A request for {@code events} switches servers within 7 s. A query that a live server is executing stays at that
- * server. The client does not retry a query that timed out there or was refused because of overload.
+ * server. The client does not retry a query that timed out there, or was refused because of a backlog.
  *
  * <p>Indirect waits in a callback are not detected and deadlock: waiting through {@code allOf}, or two clients waiting
  * for each other. Cancelling a query or {@code events} also ends the request in the server.

@@ -24,11 +24,12 @@ public record MemberPolicy(int keepVoters, Duration replaceAfter, Duration remov
             throw new IllegalArgumentException("keepVoters must not be negative, but is " + keepVoters);
         }
         if (replaceAfter.compareTo(Duration.ZERO) <= 0 || replaceAfter.compareTo(LONGEST) > 0) {
-            throw new IllegalArgumentException(
-                    "replaceAfter must be more than zero and at most 100 years, but is " + Durations.text(replaceAfter));
+            throw new IllegalArgumentException("replaceAfter must be more than zero and at most 100 years, but is "
+                    + Durations.text(replaceAfter));
         }
         if (removeAfter.isNegative() || removeAfter.compareTo(LONGEST) > 0) {
-            throw new IllegalArgumentException("removeAfter must be from zero to 100 years, but is " + Durations.text(removeAfter));
+            throw new IllegalArgumentException(
+                    "removeAfter must be from zero to 100 years, but is " + Durations.text(removeAfter));
         }
     }
 
