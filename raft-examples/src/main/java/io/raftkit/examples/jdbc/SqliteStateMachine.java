@@ -49,10 +49,12 @@ public abstract class SqliteStateMachine implements DurableStateMachine, RiskSou
 
     private static final int SQLITE_CONSTRAINT = 19;
 
-    /** Matches a pragma, except the two that store the application's own numbers in the database. */
-    private static final Predicate<String> IS_SETTING = Pattern.compile(
-                    "(?is)\\s*PRAGMA\\s(?!.*(user_version|application_id)).*")
-            .asMatchPredicate();
+    private static final Predicate<String> SETS_FOREIGN_KEYS = beginsWith("PRAGMA\\s+(\\w+\\.)?foreign_keys");
+
+    /** Matches a statement whose effect ends with the connection. The two excluded pragmas write to the database. */
+    private static final Predicate<String> IS_OF_CONNECTION =
+            beginsWith("PRAGMA(?!\\s+(\\w+\\.)?(user_version|application_id))|ATTACH"
+                    + "|CREATE\\s+TEMP(ORARY)?|CREATE[^(.]*\\stemp(?=\\.)");
 
     private final Path file;
     private final Path scratch;
@@ -74,8 +76,9 @@ public abstract class SqliteStateMachine implements DurableStateMachine, RiskSou
      *
      * @param schema statements that create the tables of the application's first version unless they exist. They run
      *     only when a new or imported database is first opened, so that they cannot undo a migration. Make later changes
-     *     in {@code apply}, once {@code ApplyContext.applicationVersion} allows them. Pragmas that configure the
-     *     connection, such as {@code PRAGMA foreign_keys = ON}, run at every start, and must be equal on all servers
+     *     in {@code apply}, once {@code ApplyContext.applicationVersion} allows them. Statements that set up the
+     *     connection run at every start, and must be equal on all servers: pragmas such as {@code PRAGMA foreign_keys =
+     *     ON}, {@code ATTACH}, and {@code CREATE TEMP}
      */
     protected SqliteStateMachine(Path directory, String... schema) {
         file = directory.resolve("state.db");
@@ -87,13 +90,14 @@ public abstract class SqliteStateMachine implements DurableStateMachine, RiskSou
             throw new IllegalStateException("cannot open " + file + ": " + e, e);
         }
         try {
-            // SQLite ignores some pragmas inside a transaction.
-            run(connection, Stream.of(schema).filter(IS_SETTING).toArray(String[]::new));
+            run(connection, only(SETS_FOREIGN_KEYS, schema)); // SQLite ignores this pragma inside a transaction
             run(connection, "PRAGMA journal_mode = WAL", "PRAGMA journal_size_limit = 33554432");
             run(connection, "PRAGMA synchronous = FULL", "PRAGMA fullfsync = ON", "BEGIN IMMEDIATE");
-            if (!wasOpened(connection)) {
+            if (wasOpened(connection)) {
+                run(connection, only(IS_OF_CONNECTION, schema));
+            } else {
                 run(connection, "CREATE TABLE raft_position (id INTEGER PRIMARY KEY, position BLOB)");
-                run(connection, Stream.of(schema).filter(IS_SETTING.negate()).toArray(String[]::new));
+                run(connection, schema);
             }
             run(connection, "COMMIT", "BEGIN IMMEDIATE"); // keeps other writers out
             deleteFilesIn(scratch);
@@ -101,6 +105,16 @@ public abstract class SqliteStateMachine implements DurableStateMachine, RiskSou
             disconnect(connection);
             throw new IllegalStateException("cannot open " + file + ": " + e, e);
         }
+    }
+
+    /** Matches a statement that begins with these words, after any comments. */
+    private static Predicate<String> beginsWith(String words) {
+        return Pattern.compile("(?is)(?>\\s+|--[^\\n]*|/\\*.*?\\*/)*+(" + words + ")\\b.*")
+                .asMatchPredicate();
+    }
+
+    private static String[] only(Predicate<String> condition, String[] statements) {
+        return Stream.of(statements).filter(condition).toArray(String[]::new);
     }
 
     private static boolean wasOpened(Connection db) throws SQLException {

@@ -19,6 +19,7 @@ import java.sql.Statement;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks errors, imports and migrations, which the contract does not cause. */
@@ -66,13 +67,13 @@ class SqliteStateMachineTest {
 
     /** Executes each command as SQL, and answers a query with the first value that it selects. */
     private static final class Shop extends SqliteStateMachine {
-        Shop(Path directory, String pragma) {
+        Shop(Path directory, String lastStatement) {
             super(
                     directory,
-                    pragma,
                     "CREATE TABLE IF NOT EXISTS customer (id INTEGER PRIMARY KEY, fax TEXT)",
                     "CREATE INDEX IF NOT EXISTS by_fax ON customer (fax)",
-                    "CREATE TABLE IF NOT EXISTS purchase (customer INTEGER REFERENCES customer ON DELETE CASCADE)");
+                    "CREATE TABLE IF NOT EXISTS purchase (customer INTEGER REFERENCES customer ON DELETE CASCADE)",
+                    lastStatement);
         }
 
         @Override
@@ -222,6 +223,23 @@ class SqliteStateMachineTest {
             assertThat(query(state, "SELECT count(*) FROM purchase")).isEqualTo("1");
             apply(state, "DROP TABLE customer");
             assertThat(query(state, "SELECT count(*) FROM purchase")).isEqualTo("0");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            /* keys */ pragma main.foreign_keys(1)                | PRAGMA foreign_keys                       | 1
+            "-- exact\nPRAGMA case_sensitive_like = ON"           | SELECT 'a' LIKE 'A'                       | 0
+            PRAGMA quick_check(customer)                          | SELECT count(*) FROM customer             | 0
+            CREATE TEMP VIEW total AS SELECT count(*) FROM customer | SELECT * FROM total                     | 0
+            CREATE VIEW temp.total AS SELECT count(*) FROM customer | SELECT * FROM total                     | 0
+            ATTACH ':memory:' AS other                            | SELECT count(*) FROM other.sqlite_master  | 0
+            """)
+    void statementsThatSetUpTheConnectionRunAtEveryStart(String statement, String question, String answer) {
+        for (int start = 0; start < 2; start++) {
+            try (Shop state = new Shop(directory, statement)) {
+                assertThat(query(state, question)).isEqualTo(answer);
+            }
         }
     }
 
