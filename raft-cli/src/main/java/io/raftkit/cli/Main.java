@@ -64,7 +64,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             "  raftkit storage verify --data DIR                 check the log of a node",
             "  raftkit recover --data DIR                        recover from the permanent loss of a majority",
             "",
-            "Exit codes: 0 on success, 1 on failure, 2 on wrong usage, 74 or 141 if only the output was lost."
+            "Exit codes: 0 on success, 1 on failure, 2 on wrong usage, 74 if only the output was lost."
         })
 public final class Main {
     private static final int HELP_COLUMNS = 110;
@@ -72,9 +72,6 @@ public final class Main {
 
     /** {@code EX_IOERR} of sysexits.h. */
     private static final int OUTPUT_LOST = 74;
-
-    /** The code that a shell reports for a program that SIGPIPE has ended. */
-    private static final int PIPE_CLOSED = 141;
 
     private Main() {}
 
@@ -149,18 +146,16 @@ public final class Main {
     }
 
     /**
-     * Runs the command to its end even if its output is lost, so that no change is left half done. Lost output has exit
-     * codes of its own, because 1 would tell a script that the change has failed.
+     * Runs the command to its end even if its output is lost, so that no change is left half done. Lost output has an
+     * exit code of its own, because 1 would tell a script that the change has failed. A reader such as {@code head} that
+     * closes its pipe has all that it wants, so nothing is lost.
      */
     private static int runAndCheckOutput(ParseResult arguments) {
         int code = new CommandLine.RunLast().execute(arguments);
         List<CommandLine> commands = arguments.asCommandLineList();
         CommandLine command = commands.get(commands.size() - 1);
-        if (!Output.of(command.getCommandSpec()).hasFailed()) {
+        if (!Output.of(command.getCommandSpec()).hasFailed() || Output.isClosedPipe()) {
             return code;
-        }
-        if (Output.isClosedPipe()) {
-            return code == 0 ? PIPE_CLOSED : code; // without a message, as other programs end before 'head'
         }
         printError(
                 command, (code == 0 ? "the command has succeeded, but its" : "the") + " output could not be written");

@@ -148,6 +148,6 @@ class LostOutputIT {
         Tool result = endOf(watch);
 
         assertThat(result.output()).doesNotContain("error");
-        assertThat(result.exitCode()).isEqualTo(141);
+        assertThat(result.exitCode()).isZero();
     }
 }

@@ -47,7 +47,7 @@ import picocli.CommandLine.Command;
             "  java -jar raft-examples.jar storage verify --data DIR    check the log of a node",
             "  java -jar raft-examples.jar recover --data DIR    recover from the permanent loss of a majority",
             "",
-            "Exit codes: 0 on success, 1 on failure, 2 on wrong usage, 74 or 141 if only the output was lost."
+            "Exit codes: 0 on success, 1 on failure, 2 on wrong usage, 74 if only the output was lost."
         })
 public final class Main {
     private Main() {}

@@ -138,7 +138,9 @@ public final class StatusCommand implements Callable<Integer> {
 
     private boolean show(ClusterAccess servers) throws IOException {
         requireNoManifest();
-        Map<String, ServerView> nodes = servers.servers();
+        Map<String, ServerView> first = servers.servers();
+        // The members answer at different moments, so a transfer between two answers shows two leaders once.
+        Map<String, ServerView> nodes = severalLeaders(first).isPresent() ? servers.servers() : first;
         NodeViews views = ServerView.views(nodes);
         Table table = new Table("NODE", "ROLE", "TERM", "COMMITTED", "APPLIED", "CONNECTED TO", "PROBLEM");
         ObjectNode document = Cluster.JSON.createObjectNode();
