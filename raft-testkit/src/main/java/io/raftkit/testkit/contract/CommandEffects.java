@@ -21,6 +21,12 @@ import java.util.function.Supplier;
  * only the code that refuses them, for example because they name no existing id.
  */
 final class CommandEffects {
+    /**
+     * A comparison reads the whole state, so only this many commands of a kind are all compared. After them, every
+     * second command is compared, then every fourth, and so on each time that their number doubles.
+     */
+    private static final int ALL_COMPARED = 64;
+
     private final Supplier<StateMachine> machines;
     private final boolean comparesCaptures;
     private final Map<String, Integer> appliedByKind = new TreeMap<>();
@@ -56,10 +62,18 @@ final class CommandEffects {
                 gaps.add("the command " + kind + ": it was never generated");
             } else if (!effective.contains(kind)) {
                 gaps.add("the command " + kind + ": it never changed " + effect
+                        + (count > ALL_COMPARED ? " in a sample of its " + count + " commands" : "")
                         + ". If it needs an earlier result, override anyCommandAfter");
             }
         });
         return gaps;
+    }
+
+    /** Whether to compare the state around the latest command of this kind. */
+    private boolean isDue(String kind) {
+        int count = appliedByKind.getOrDefault(kind, 0);
+        int distance = Math.max(1, 2 * Integer.highestOneBit(count) / ALL_COMPARED);
+        return !effective.contains(kind) && count % distance == 0;
     }
 
     private StateMachineUnderTest observed(StateMachine machine, List<Bytes> queries) {
@@ -74,7 +88,7 @@ final class CommandEffects {
         }
     }
 
-    /** Compares the state before and after each command, until its kind has had an effect. */
+    /** Compares the state before and after commands, until their kind has had an effect. */
     private final class Observed implements StateMachine {
         private final StateMachine machine;
         private final List<Bytes> queries;
@@ -94,7 +108,7 @@ final class CommandEffects {
                     CommandKinds.declaredBeside(each).forEach(other -> appliedByKind.putIfAbsent(other, 0));
                 }
             }
-            if (effective.containsAll(kinds)) {
+            if (kinds.stream().noneMatch(CommandEffects.this::isDue)) {
                 return machine.apply(context, command);
             }
             List<Bytes> before = state();

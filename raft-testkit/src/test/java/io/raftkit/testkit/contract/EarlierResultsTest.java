@@ -165,9 +165,10 @@ class EarlierResultsTest {
         String neverGenerated = KIND + "Upkeep.PURGE: it was never generated";
 
         assertThat(commandsNotCheckedBy(GuessesIds.class))
+                .map(gap -> gap.replaceFirst("\\d+ commands", "N commands"))
                 .containsExactly(
-                        KIND + "Ack: it never changed the state. If it needs an earlier result, override"
-                                + " anyCommandAfter",
+                        KIND + "Ack: it never changed the state in a sample of its N commands. If it needs an earlier"
+                                + " result, override anyCommandAfter",
                         neverGenerated);
         assertThat(commandsNotCheckedBy(OfACorrectQueue.class)).containsExactly(neverGenerated);
     }
