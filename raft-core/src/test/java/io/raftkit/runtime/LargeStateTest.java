@@ -268,6 +268,20 @@ class LargeStateTest {
         assertThat(cluster.leader().status().firstIndex() <= before + 1).isEqualTo(isKept);
     }
 
+    @Test
+    void aReplayOfMinutesIsNoShortAbsenceHoweverLargeTheState() {
+        commandNanos = 1;
+        begin(RaftConfig.builder().trailingBytes(1 << 20), 0);
+        propose(400_000, 10);
+        long before = snapshot().index();
+        commandNanos = 11_000_000;
+        proposeInTurns(12_000);
+
+        snapshot();
+
+        assertThat(cluster.leader().status().firstIndex()).isGreaterThan(before + 1);
+    }
+
     private void restartFromSnapshots() {
         List<String> running = List.of("n1", "n2");
         running.forEach(id -> cluster.get(cluster.node(id).snapshot()));
