@@ -147,8 +147,8 @@ public final class Main {
 
     /**
      * Runs the command to its end even if its output is lost, so that no change is left half done. Lost output has an
-     * exit code of its own, because 1 would tell a script that the change has failed. A reader such as {@code head} that
-     * closes its pipe has all that it wants, so nothing is lost.
+     * exit code of its own, because 1 would tell a script that the change has failed. A reader such as {@code head}
+     * that closes its pipe has all that it wants, so nothing is lost.
      */
     private static int runAndCheckOutput(ParseResult arguments) {
         int code = new CommandLine.RunLast().execute(arguments);
