@@ -1,17 +1,13 @@
 package io.raftkit.testkit.contract;
 
 import io.raftkit.model.Bytes;
-import io.raftkit.model.TimedCommand;
 import io.raftkit.runtime.TypedCommand;
+import io.raftkit.spi.ForwardingStateMachine;
 import io.raftkit.spi.StateMachine;
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -89,11 +85,12 @@ final class CommandEffects {
     }
 
     /** Compares the state before and after commands, until their kind has had an effect. */
-    private final class Observed implements StateMachine {
+    private final class Observed extends ForwardingStateMachine {
         private final StateMachine machine;
         private final List<Bytes> queries;
 
         Observed(StateMachine machine, List<Bytes> queries) {
+            super(machine);
             this.machine = machine;
             this.queries = queries;
         }
@@ -122,36 +119,6 @@ final class CommandEffects {
         private List<Bytes> state() {
             StateMachineUnderTest inner = new StateMachineUnderTest(machine);
             return comparesCaptures ? List.of(inner.captured()) : inner.ask(queries);
-        }
-
-        @Override
-        public OptionalInt check(Bytes command) {
-            return machine.check(command);
-        }
-
-        @Override
-        public Optional<TimedCommand<Bytes>> nextTimer() {
-            return machine.nextTimer();
-        }
-
-        @Override
-        public void sessionEnded(ApplyContext context, long session) {
-            machine.sessionEnded(context, session);
-        }
-
-        @Override
-        public Bytes query(Bytes query) {
-            return machine.query(query);
-        }
-
-        @Override
-        public Capture capture() {
-            return machine.capture();
-        }
-
-        @Override
-        public void restore(InputStream source) throws IOException {
-            machine.restore(source);
         }
     }
 }
