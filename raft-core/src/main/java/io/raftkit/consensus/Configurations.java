@@ -133,6 +133,13 @@ final class Configurations {
         return latestFrom(commitIndex, condition) != null;
     }
 
+    /** The committed configuration or, until a commit is known, the cluster's first one; null if there is none. */
+    @Nullable
+    At earliestFrom(long commitIndex) {
+        At known = committed(commitIndex);
+        return known == null ? history.peekFirst() : known;
+    }
+
     /** The latest of the configurations that {@link #anyFrom} finds; null if it finds none. */
     @Nullable
     At latestFrom(long commitIndex, Predicate<Configuration> condition) {

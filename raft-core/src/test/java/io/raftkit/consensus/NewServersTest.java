@@ -106,6 +106,19 @@ class NewServersTest {
         assertThat(inForce()).isEqualTo(THREE);
     }
 
+    /** A new server ignores removals before the index that admits it, so that entry must not be lost. */
+    @Test
+    void aNewcomerIsAdmittedByTheCommittedConfigurationDuringALaterChange() {
+        addN4(Suffrage.OBSERVER);
+        Configuration committed = inForce();
+        leader.changesTo(committed.without(N3));
+        assertThat(leader.status().configurationIndex()).isEqualTo(5);
+
+        Message asks = new Message.Introduce(incarnation("n4"), ClusterId.NONE, 7, 0, List.of());
+
+        assertThat(leader.receives(N4, asks)).contains(send(N4, new Message.IntroduceResponse(committed, 4, 7)));
+    }
+
     /** Adds n4 by entry 4, with its incarnation. */
     private void addN4(Suffrage suffrage) {
         leader.changesTo(THREE.with(joining(N4, suffrage)));

@@ -153,6 +153,18 @@ class NewcomerTest {
     }
 
     @Test
+    void aNewcomerVotesAsAnOutgoingVoter() {
+        Configuration joint = configuration(3).without(N1).jointWith(configuration(3));
+        TestCore server = newcomer();
+        server.receives(N2, new Message.IntroduceResponse(joint, 7));
+
+        server.after(10_000).receives(N2, requestVote(5, "9@4"));
+
+        assertThat(server.persistsEverything())
+                .contains(send(N2, new Message.VoteResponse(5, true, incarnation("n1"))));
+    }
+
+    @Test
     void aServerThatLostItsDataReportsTheLossAndDoesNotVote() {
         TestCore wiped = TestCore.of(3).log().incarnation(incarnation("other")).start();
         assertThat(wiped.receives(N2, new Message.IntroduceResponse(configuration(3), 1)))
