@@ -12,7 +12,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,6 +72,12 @@ final class Newcomer extends Role {
 
     /** When a member first proposed the same cluster as this server, and when it last did. */
     private record Agreement(long since, long until) {}
+
+    /**
+     * The unnamed candidates that were sent this server's incarnation. Their answers can only admit it, so that a
+     * server that is left from a former cluster cannot keep the named members from beginning a new one.
+     */
+    private final Set<NodeId> askedCandidates = new TreeSet<>();
 
     private final BootstrapConflicts conflicts;
     private final InboundPeers inboundPeers;
@@ -247,15 +255,27 @@ final class Newcomer extends Role {
     }
 
     /**
-     * Sends this server's incarnation to a leader that is not among the members that the user has named. Such a leader
-     * has joined the cluster later, and would otherwise never learn the incarnation.
+     * Sends this server's incarnation to a leader or candidate that is not among the members that the user has named.
+     * Such a server has joined the cluster later, and would otherwise never learn the incarnation. A candidate may need
+     * the vote of an initial member that has missed the first entry.
      */
-    void heardFromLeader(NodeId from, Message.OfTerm message) {
+    void heardFrom(NodeId from, Message.OfTerm message) {
         calledBy(from);
-        boolean isNamed = members.stream().anyMatch(member -> member.id().equals(from));
-        if (message instanceof Message.AppendEntries && !isNamed) {
+        if (isNamed(from)) {
+            return;
+        }
+        boolean asksForVote = message instanceof Message.RequestPreVote || message instanceof Message.RequestVote;
+        if (message instanceof Message.AppendEntries) {
+            askedCandidates.remove(from);
+            introduceTo(from);
+        } else if (asksForVote && request == null && !hasLostData && !isAlone()) {
+            askedCandidates.add(from);
             introduceTo(from);
         }
+    }
+
+    private boolean isNamed(NodeId id) {
+        return members.stream().anyMatch(member -> member.id().equals(id));
     }
 
     /**
@@ -269,8 +289,7 @@ final class Newcomer extends Role {
         if (!mayBootstrap()) {
             return this;
         }
-        boolean isMember = members.stream().anyMatch(member -> member.id().equals(from));
-        if (!isMember) {
+        if (!isNamed(from)) {
             answerStranger(from, message);
             return this;
         }
@@ -419,10 +438,11 @@ final class Newcomer extends Role {
                         || !conflicts.compareBackups(server.sender(), configuration.clusterId()))) {
             return this; // the snapshot of this server is not known to be part of that cluster's history
         }
-        if (isLate) {
+        boolean isAdmitted = configuration.names(server.self, server.incarnation); // perhaps as an outgoing voter
+        if (isLate || (!isAdmitted && askedCandidates.contains(server.sender()))) {
             return this;
         }
-        if (configuration.names(server.self, server.incarnation)) { // perhaps only as an outgoing voter
+        if (isAdmitted) {
             boolean isFirst = response.index() == server.log.lastIndex() + 1;
             return isFirst && mayBootstrap() ? bootstrap(configuration) : admitted(configuration, response.index());
         }

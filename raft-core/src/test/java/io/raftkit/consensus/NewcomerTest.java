@@ -115,6 +115,22 @@ class NewcomerTest {
         assertThat(server.status().role()).isEqualTo(ServerRole.NEWCOMER);
     }
 
+    /** The candidate may be left from a former cluster on the same machines. */
+    @Test
+    void aCandidateThatIsNotConfiguredCannotKeepTheMembersFromBeginning() {
+        TestCore server = newcomer();
+        assertThat(server.receives(TestCore.N4, new Message.RequestPreVote(8, new LogId(7, 9))))
+                .containsExactly(send(TestCore.N4, ownIntroduction()));
+        Configuration former =
+                Configuration.bootstrap(List.of(Given.member("n1").with(incarnation("former")), Given.member("n4")));
+        assertThat(server.receives(TestCore.N4, new Message.IntroduceResponse(former, 5, FIRST)))
+                .isEmpty();
+        server.receives(N2, proposal("n2"));
+        server.receives(N3, proposal("n3"));
+        server.receives(N2, proposal("n2"));
+        assertThat(server.status().role()).isEqualTo(ServerRole.FOLLOWER);
+    }
+
     /** It gets an answer all the same, so that it can report that its list of members is another. */
     @Test
     void anUnknownServerIsNotAMember() {
