@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable node of the B+ tree in a {@link PersistentMap}. It has a row of slots, each with a key and an item. In a
@@ -37,13 +38,17 @@ final class MapNode<K extends Comparable<? super K>, V> {
     private final Object[] keys;
     private final Object[] items;
 
+    /** See {@link KeyHeads}. Only {@link #split} creates them, so a small map has none. */
+    private final byte @Nullable [] heads;
+
     /** A bit for each slot that {@link #frozen} has passed. Not volatile: a stale read only repeats the freezing. */
     private int frozenSlots;
 
-    private MapNode(int height, int size, Object[] keys, Object[] items, int frozenSlots) {
+    private MapNode(int height, int size, Object[] keys, byte @Nullable [] heads, Object[] items, int frozenSlots) {
         this.height = height;
         this.size = size;
         this.keys = keys;
+        this.heads = heads;
         this.items = items;
         this.frozenSlots = frozenSlots;
     }
@@ -54,7 +59,7 @@ final class MapNode<K extends Comparable<? super K>, V> {
 
     /** A leaf of any width, whose keys strictly ascend. */
     static <K extends Comparable<? super K>, V> MapNode<K, V> leaf(Object[] keys, Object[] values) {
-        return new MapNode<>(1, keys.length, keys, values, 0);
+        return new MapNode<>(1, keys.length, keys, null, values, 0);
     }
 
     /** The number of levels; 1 for a leaf. */
@@ -73,7 +78,7 @@ final class MapNode<K extends Comparable<? super K>, V> {
 
     /** The number of slots. */
     int width() {
-        return keys.length;
+        return items.length; // a search by the heads does not read the keys
     }
 
     K key(int slot) {
@@ -90,11 +95,18 @@ final class MapNode<K extends Comparable<? super K>, V> {
 
     /** The slot of {@code key}, or else the complement of the slot at which it would be inserted. */
     int search(K key) {
-        int low = 0;
-        int high = keys.length - 1;
+        return heads != null && KeyHeads.covers(heads, key)
+                ? KeyHeads.search(heads, keys, width(), key)
+                : search(keys, 0, keys.length, key);
+    }
+
+    /** A binary search in the slots from {@code from} until before {@code to}. */
+    static <K extends Comparable<? super K>> int search(Object[] keys, int from, int to, K key) {
+        int low = from;
+        int high = to - 1;
         while (low <= high) {
             int middle = (low + high) >>> 1;
-            int order = key.compareTo(key(middle));
+            int order = key.compareTo((K) keys[middle]);
             if (order == 0) {
                 return middle;
             } else if (order < 0) {
@@ -128,13 +140,16 @@ final class MapNode<K extends Comparable<? super K>, V> {
     MapNode<K, V> with(K key, V value) {
         if (isLeaf()) {
             int slot = search(key);
-            return slot >= 0
-                    ? withSlot(slot, isInterchangeable(key) ? keys[slot] : key, value, size)
-                    : spliced(~slot, ~slot, leaf(new Object[] {key}, new Object[] {value}));
+            if (slot < 0) {
+                return spliced(~slot, ~slot, leaf(new Object[] {key}, new Object[] {value}));
+            }
+            return isInterchangeable(key) ? withItem(slot, value, size) : withSlot(slot, key, value, size);
         }
         int slot = route(key);
         MapNode<K, V> child = child(slot).with(key, value);
-        return child.width() > MAX_WIDTH ? spliced(slot, slot + 1, child.split()) : withChild(slot, child);
+        return child.width() > MAX_WIDTH
+                ? spliced(slot, slot + 1, child.split(child.route(key)))
+                : withChild(slot, child);
     }
 
     /**
@@ -200,17 +215,18 @@ final class MapNode<K extends Comparable<? super K>, V> {
     /** Passes each entry that is not frozen yet through the functions. Returns this node if they replace nothing. */
     MapNode<K, V> frozen(UnaryOperator<K> ofKey, UnaryOperator<V> ofValue) {
         MapNode<K, V> result = this;
+        var ofAnyKey = (UnaryOperator<Object>) (Object) ofKey; // casting a key would read it, which is a cache miss
         for (int pending = ~frozenSlots & below(width()); pending != 0; pending &= pending - 1) {
             int slot = Integer.numberOfTrailingZeros(pending);
             result = isLeaf()
-                    ? result.withFrozen(slot, ofKey.apply(key(slot)), ofValue.apply(value(slot)))
+                    ? result.withFrozen(slot, ofAnyKey.apply(keys[slot]), ofValue.apply(value(slot)))
                     : result.withFrozen(slot, child(slot).frozen(ofKey, ofValue));
         }
         result.frozenSlots = below(width());
         return result;
     }
 
-    private MapNode<K, V> withFrozen(int slot, K key, V value) {
+    private MapNode<K, V> withFrozen(int slot, Object key, V value) {
         return key == keys[slot] && value == items[slot] ? this : withSlot(slot, key, value, size);
     }
 
@@ -219,12 +235,27 @@ final class MapNode<K extends Comparable<? super K>, V> {
     }
 
     private MapNode<K, V> withChild(int slot, MapNode<K, V> child) {
-        return withSlot(slot, child.keys[0], child, size - child(slot).size + child.size);
+        int newSize = size - child(slot).size + child.size;
+        return child.keys == child(slot).keys
+                ? withItem(slot, child, newSize)
+                : withSlot(slot, child.keys[0], child, newSize);
+    }
+
+    private MapNode<K, V> withItem(int slot, Object item, int newSize) {
+        return new MapNode<>(height, newSize, keys, heads, replace(items, slot, item), frozenSlots & ~(1 << slot));
     }
 
     private MapNode<K, V> withSlot(int slot, Object key, Object item, int newSize) {
+        if (key == keys[slot]) {
+            return withItem(slot, item, newSize);
+        }
         return new MapNode<>(
-                height, newSize, replace(keys, slot, key), replace(items, slot, item), frozenSlots & ~(1 << slot));
+                height,
+                newSize,
+                replace(keys, slot, key),
+                KeyHeads.spliced(heads, slot, slot + 1, key),
+                replace(items, slot, item),
+                frozenSlots & ~(1 << slot));
     }
 
     private MapNode<K, V> followedBy(MapNode<K, V> next) {
@@ -237,36 +268,52 @@ final class MapNode<K extends Comparable<? super K>, V> {
                 height,
                 size - sizeOf(from, to) + added.size,
                 splice(keys, from, to, added.keys),
+                KeyHeads.spliced(heads, from, to, added.keys),
                 splice(items, from, to, added.items),
                 (frozenSlots & below(from))
                         | (added.frozenSlots << from)
                         | ((frozenSlots >>> to) << (from + added.width())));
     }
 
-    /** Spreads the slots evenly over as few nodes as possible, and returns a parent of those. */
     private MapNode<K, V> split() {
+        return split(-1);
+    }
+
+    /**
+     * Spreads the slots evenly over as few nodes as possible, and returns a parent of those.
+     *
+     * @param grown the slot that has grown, or -1. If it is the first or last, keys probably arrive in order. Its part
+     *     then gets no heads: they would slow down the insertions, and its next split creates them anyway
+     */
+    private MapNode<K, V> split(int grown) {
         int count = (width() - 1) / MAX_WIDTH + 1;
         Object[] firstKeys = new Object[count];
         Object[] parts = new Object[count];
         int from = 0;
         for (int part = 0; part < count; part++) {
             int to = from + (width() - from) / (count - part);
-            firstKeys[part] = keys[from];
+            Object[] ofPart = Arrays.copyOfRange(keys, from, to);
+            boolean isGrowing = (grown == 0 && from == 0) || (grown == width() - 1 && to == width());
+            firstKeys[part] = ofPart[0];
             parts[part] = new MapNode<K, V>(
                     height,
                     sizeOf(from, to),
-                    Arrays.copyOfRange(keys, from, to),
+                    ofPart,
+                    isGrowing ? null : KeyHeads.of(ofPart),
                     Arrays.copyOfRange(items, from, to),
                     (frozenSlots >>> from) & below(to - from));
             from = to;
         }
-        return new MapNode<>(height + 1, size, firstKeys, parts, 0);
+        return new MapNode<>(height + 1, size, firstKeys, null, parts, 0);
     }
 
     private int sizeOf(int from, int to) {
+        if (isLeaf()) {
+            return to - from;
+        }
         int entries = 0;
         for (int slot = from; slot < to; slot++) {
-            entries += isLeaf() ? 1 : child(slot).size;
+            entries += child(slot).size;
         }
         return entries;
     }
@@ -289,7 +336,9 @@ final class MapNode<K extends Comparable<? super K>, V> {
     private static Object[] splice(Object[] array, int from, int to, Object[] added) {
         Object[] copy = new Object[array.length - (to - from) + added.length];
         System.arraycopy(array, 0, copy, 0, from);
-        System.arraycopy(added, 0, copy, from, added.length);
+        for (int i = 0; i < added.length; i++) { // mostly one, for which arraycopy is slower
+            copy[from + i] = added[i];
+        }
         System.arraycopy(array, to, copy, from + added.length, array.length - to);
         return copy;
     }
