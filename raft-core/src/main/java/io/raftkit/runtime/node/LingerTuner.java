@@ -5,17 +5,24 @@ package io.raftkit.runtime.node;
  *
  * <p>It does if clients wait for their answers and processor time is short. It only adds latency if requests arrive
  * independently, and it lets one slow client set the pace for all. A node cannot see which is the case. So it switches
- * between the long and the short linger for one period, and compares the rate with that of the period before. Each
- * result that agrees with the earlier ones doubles the time until the next trial. Not thread-safe.
+ * between the long and the short linger for one period, and compares the rate with that of the period before.
+ *
+ * <p>With clients that wait, one trial scatters by 15 %, nearly as much as the gain. So the results add up to a score,
+ * each by its size. The clearer the score, the longer the time until the next trial. Not thread-safe.
  */
 final class LingerTuner {
     private static final long PERIOD_NANOS = 100_000_000;
 
-    /** The longer {@link Linger} delay must raise the throughput by this factor, which noise rarely does. */
-    private static final double MIN_GAIN = 1.1;
+    /** The gain that scores 0. Each such factor above or below it is one point, so a trial without a gain scores -1. */
+    private static final double MIN_GAIN = 1.05;
 
-    /** Bounds the time between trials to 16 periods while the longer {@link Linger} delay is in use. */
-    private static final int MAX_SCORE = 4;
+    /** Limits the effect of a trial that a pause of the process has spoiled. */
+    private static final int MAX_POINTS = 4;
+
+    private static final int MAX_SCORE = 7;
+
+    /** While the longer {@link Linger} delay is in use, a slow client that arrives must be noticed soon. */
+    private static final int MAX_STRETCHED_PERIODS = 16;
 
     /**
      * While the longer {@link Linger} delay does not help, it is tried in one period of 129, too rarely to affect the
@@ -24,7 +31,7 @@ final class LingerTuner {
     private static final int MIN_SCORE = -7;
 
     /** Positive if the longer {@link Linger} delay has performed better in recent trials. */
-    private int score;
+    private double score;
 
     /** The periods until the other delay is tried; 0 during that trial. */
     private int periodsUntilTrial = 1;
@@ -57,10 +64,10 @@ final class LingerTuner {
             return;
         }
         double gain = isStretching() ? rate / earlierRate : earlierRate / rate;
-        // A contrary result first halves the score, so that two or three of them change the choice.
-        score = gain >= MIN_GAIN
-                ? Math.min(MAX_SCORE, Math.max(score, score / 2) + 1)
-                : Math.max(MIN_SCORE, Math.min(score, score / 2) - 1);
-        periodsUntilTrial = 1 << Math.abs(score);
+        double points = StrictMath.log(gain) / StrictMath.log(MIN_GAIN) - 1;
+        score += Math.max(-MAX_POINTS, Math.min(MAX_POINTS, points));
+        score = Math.max(MIN_SCORE, Math.min(MAX_SCORE, score));
+        int periods = 1 << (int) Math.ceil(Math.abs(score));
+        periodsUntilTrial = score > 0 ? Math.min(MAX_STRETCHED_PERIODS, periods) : periods;
     }
 }

@@ -2,6 +2,7 @@ package io.raftkit.runtime.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class LingerTunerTest {
@@ -23,6 +24,21 @@ class LingerTunerTest {
     @Test
     void waitsStretchIfThatRaisesTheRate() {
         assertThat(run(20, 20, 25)).isGreaterThan(0.9);
+    }
+
+    /** As measured with 64 remote clients: the rate of each 100 ms scatters by a tenth. */
+    @Test
+    void gainIsFoundAlthoughTheTrialsScatter() {
+        Random random = new Random(1);
+        int stretched = 0;
+        double speed = 1;
+        for (int i = 0; i < 600_000; i++) {
+            now += 1_000_000;
+            speed = i % 100 == 0 ? Math.exp(0.1 * random.nextGaussian()) : speed;
+            stretches = trials.stretchesAfter((int) (speed * (stretches ? 1150 : 1000)), now);
+            stretched += stretches ? 1 : 0;
+        }
+        assertThat(stretched / 600_000.0).isGreaterThan(0.85);
     }
 
     @Test
