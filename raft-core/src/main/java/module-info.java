@@ -56,7 +56,8 @@ module io.raftkit.core {
             io.raftkit.server;
     exports io.raftkit.runtime.request to
             io.raftkit.client,
-            io.raftkit.server;
+            io.raftkit.server,
+            io.raftkit.testkit;
     exports io.raftkit.runtime.session to
             io.raftkit.server;
     exports io.raftkit.runtime.state to

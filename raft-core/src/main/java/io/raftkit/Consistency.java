@@ -37,11 +37,17 @@ public final class Consistency {
     private final String name;
     private final Kind kind;
     private final long bound;
+    private final boolean mayUseCaller;
 
     private Consistency(String name, Kind kind, long bound) {
+        this(name, kind, bound, false);
+    }
+
+    private Consistency(String name, Kind kind, long bound, boolean mayUseCaller) {
         this.name = name;
         this.kind = kind;
         this.bound = bound;
+        this.mayUseCaller = mayUseCaller;
     }
 
     /**
@@ -94,6 +100,25 @@ public final class Consistency {
             throw new IllegalArgumentException("not a consistency: " + name, e);
         }
         throw new IllegalArgumentException("not a consistency: " + name);
+    }
+
+    /**
+     * The same freshness, but a node may run the query on the calling thread, and return a completed future. That saves
+     * two context switches. Use it only for queries that take microseconds: a slow query blocks its caller, and {@code
+     * requestTimeout} cannot end it.
+     *
+     * <p>The node does so if the query needs no message and the state machine is idle, so calls of the state machine
+     * still never overlap. Otherwise the query runs as usual. It always does with {@link #LINEARIZABLE}, {@code
+     * captureQuery}, a state on disk, a host of groups, event loops of your own, or a {@code RaftClient}.
+     *
+     * @return an object that {@linkplain #equals equals} this one, because it requires the same freshness
+     */
+    public Consistency onCallingThread() {
+        return mayUseCaller ? this : new Consistency(name, kind, bound, true);
+    }
+
+    boolean mayUseCaller() {
+        return mayUseCaller;
     }
 
     Kind kind() {

@@ -204,11 +204,12 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
      */
     @Override
     public CompletableFuture<Bytes> query(Bytes query, Consistency consistency) {
+        boolean mayUseCaller = consistency.mayUseCaller();
         return switch (consistency.kind()) {
-            case READ_INDEX -> requests.read(query, false);
-            case LEASE_READ -> requests.read(query, true);
-            case MIN_INDEX -> requests.readAt(consistency.bound(), query);
-            case MAX_STALENESS -> requests.readWithin(consistency.bound(), query);
+            case READ_INDEX -> requests.read(query);
+            case LEASE_READ -> requests.readByLease(query, mayUseCaller);
+            case MIN_INDEX -> requests.readAt(consistency.bound(), query, mayUseCaller);
+            case MAX_STALENESS -> requests.readWithin(consistency.bound(), query, mayUseCaller);
         };
     }
 

@@ -1,7 +1,7 @@
 package io.raftkit.runtime;
 
+import io.raftkit.runtime.request.LendingLoop;
 import io.raftkit.spi.CallbackThreads;
-import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.Spinner;
 import java.time.Duration;
 import java.util.PriorityQueue;
@@ -12,6 +12,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * An event loop on a thread of its own. A task added while others run costs one insertion into a queue; the thread is
  * unparked only if it is parked.
  */
-final class ThreadLoop implements EventLoop, Runnable {
+final class ThreadLoop implements LendingLoop, Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(ThreadLoop.class);
 
     /** The most tasks that run in a row before the timers that are due get to run. */
@@ -38,6 +39,9 @@ final class ThreadLoop implements EventLoop, Runnable {
 
     /** Used by the loop's thread only. */
     private final PriorityQueue<Timer> timers = new PriorityQueue<>();
+
+    /** Held by the loop's thread while it runs tasks and after its end, and otherwise by at most one borrower. */
+    private final ReentrantLock turn = new ReentrantLock();
 
     private final Spinner spinner = new Spinner();
     private final Thread thread;
@@ -76,7 +80,7 @@ final class ThreadLoop implements EventLoop, Runnable {
             return;
         }
         tasks.add(task);
-        if (isCurrentThread()) {
+        if (isLoopThread()) {
             isContinued = true;
         }
         if (isParked.get()) {
@@ -84,6 +88,25 @@ final class ThreadLoop implements EventLoop, Runnable {
         } else if (!isStarted.get()) {
             start();
         }
+    }
+
+    /** Borrowers cannot starve the loop: they yield to its tasks, and to its thread if that has woken for a timer. */
+    @Override
+    public boolean tryBorrow() {
+        boolean isIdle = tasks.isEmpty() && !turn.hasQueuedThreads() && !turn.isHeldByCurrentThread();
+        if (!isIdle || StackDepth.isDeep() || !turn.tryLock()) {
+            return false;
+        }
+        if (isClosed || !isStarted.get()) { // close() might find no thread that waits for the turn
+            turn.unlock();
+            return false;
+        }
+        return true;
+    }
+
+    @Override
+    public void giveBack() {
+        turn.unlock();
     }
 
     @Override
@@ -98,7 +121,7 @@ final class ThreadLoop implements EventLoop, Runnable {
             return;
         }
         long at = nanoTime() + delayNanos;
-        if (isCurrentThread()) {
+        if (isLoopThread()) {
             arm(at, task);
         } else {
             execute(() -> arm(at, task));
@@ -123,10 +146,13 @@ final class ThreadLoop implements EventLoop, Runnable {
 
     @Override
     public void run() {
+        turn.lock();
         while (!isClosed || !tasks.isEmpty()) {
             runTasks();
             runTimers();
+            turn.unlock();
             park();
+            turn.lock();
         }
         ended.countDown();
         Runnable last = lastTask.join();
@@ -240,6 +266,10 @@ final class ThreadLoop implements EventLoop, Runnable {
 
     @Override
     public boolean isCurrentThread() {
+        return isLoopThread() || turn.isHeldByCurrentThread();
+    }
+
+    private boolean isLoopThread() {
         return Thread.currentThread().equals(thread);
     }
 

@@ -55,7 +55,7 @@ import java.util.function.Consumer;
  * <ul>
  *   <li>On a host of groups, each call can come from another thread of a pool.
  *   <li>On a standalone node, the apply loop is one thread. But the node's start and its clean stop make calls on other
- *       threads, such as the {@link #capture} of a checkpoint.
+ *       threads, such as the {@link #capture} of a checkpoint. So do queries with {@code Consistency.onCallingThread}.
  * </ul>
  *
  * <p>So keep no state in a {@link ThreadLocal}, and hold no lock from one call to the next. {@link DurableStateMachine}

@@ -100,23 +100,29 @@ public final class ClientRequests {
                 started -> started.proposals().apply(request, true, check.ofRequest(request, started)));
     }
 
+    /** Queries a state that contains every write acknowledged before. */
+    public CompletableFuture<Bytes> read(Bytes query) {
+        return submit(Request.QUERY, started -> upToDate(started).reads().read(query, false));
+    }
+
     /**
-     * Queries a state that contains every write acknowledged before.
+     * Like {@link #read}, but the leader may rely on its lease, if the configuration has one.
      *
-     * @param mayUseLease whether the leader may rely on its lease, if the configuration has one
+     * @param mayUseCaller see {@code Consistency.onCallingThread}
      */
-    public CompletableFuture<Bytes> read(Bytes query, boolean mayUseLease) {
-        return submit(Request.QUERY, started -> upToDate(started).reads().read(query, mayUseLease));
+    public CompletableFuture<Bytes> readByLease(Bytes query, boolean mayUseCaller) {
+        return submit(Request.QUERY, started -> upToDate(started).reads().readByLease(query, mayUseCaller));
     }
 
     /** Queries a state that has applied {@code index}; the current state if that is 0. */
-    public CompletableFuture<Bytes> readAt(long index, Bytes query) {
-        return submit(Request.QUERY, started -> serving(started).reads().readAt(index, query));
+    public CompletableFuture<Bytes> readAt(long index, Bytes query, boolean mayUseCaller) {
+        return submit(Request.QUERY, started -> serving(started).reads().readAt(index, query, mayUseCaller));
     }
 
     /** Queries a state that contains every write acknowledged more than {@code stalenessNanos} ago. */
-    public CompletableFuture<Bytes> readWithin(long stalenessNanos, Bytes query) {
-        return submit(Request.QUERY, started -> upToDate(started).reads().readWithin(stalenessNanos, query));
+    public CompletableFuture<Bytes> readWithin(long stalenessNanos, Bytes query, boolean mayUseCaller) {
+        return submit(
+                Request.QUERY, started -> upToDate(started).reads().readWithin(stalenessNanos, query, mayUseCaller));
     }
 
     /** See {@code RaftNode.readIndex}. */

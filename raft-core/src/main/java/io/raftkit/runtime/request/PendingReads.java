@@ -67,6 +67,12 @@ public final class PendingReads {
     private final Availability availability;
     private final BooleanSupplier isOwnThread;
 
+    /**
+     * The apply loop, if callers may borrow it. Null for a state on disk: its transaction can belong to the loop's
+     * thread, and an interrupt of a caller would close its files.
+     */
+    private final @Nullable LendingLoop lender;
+
     /** The reads that wait until an index is applied. Used on the apply loop, as is {@link #lastApplied}. */
     private final ReadsByIndex byIndex;
 
@@ -98,6 +104,7 @@ public final class PendingReads {
         this.condition = condition;
         this.availability = availability;
         this.isOwnThread = loops.isOwnThread();
+        this.lender = apply instanceof LendingLoop loop && !application.isOnDisk() ? loop : null;
         this.pending = new PendingRequests<>(settings, loops);
         this.byIndex = new ReadsByIndex(pending::contains);
     }
@@ -122,7 +129,7 @@ public final class PendingReads {
         Read answer = new Read(query, isOwnThread);
         ReadBatch started = add(mayUseLease ? Source.LEASE : Source.QUORUM, 0, answer);
         if (started != null && mayUseLease && lease != null) {
-            apply.execute(lifecycle.guard(() -> readByLease(seal(started))));
+            apply.execute(lifecycle.guard(() -> continueByLease(seal(started))));
         } else if (started != null) {
             inbox.offer(() -> seal(started), mayUseLease);
         } else if (!mayUseLease) {
@@ -131,12 +138,31 @@ public final class PendingReads {
         return answer;
     }
 
+    CompletableFuture<Bytes> readByLease(Bytes query, boolean mayUseCaller) {
+        ReadLease held = mayUseCaller ? lease : null;
+        CompletableFuture<Bytes> answer =
+                held != null && held.isValidAt(raft.clocks()) ? answerOnCaller(held.commitIndex(), query) : null;
+        return answer != null ? answer : read(query, true);
+    }
+
+    /** Returns null unless the state machine is idle, and has applied {@code index}. */
+    private @Nullable CompletableFuture<Bytes> answerOnCaller(long index, Bytes query) {
+        if (lender == null || !lender.tryBorrow()) {
+            return null;
+        }
+        try {
+            return index <= lastApplied ? queue.answerNow(query, isOwnThread) : null;
+        } finally {
+            lender.giveBack();
+        }
+    }
+
     /**
      * Answers a batch without a step of the core, if the lease is valid. The lease must be read after the batch is
      * closed to further reads, so that its index covers every write that was acknowledged before any of the reads
      * began.
      */
-    private void readByLease(RequestId sealed) {
+    private void continueByLease(RequestId sealed) {
         ReadLease held = lease;
         if (held != null && held.isValidAt(raft.clocks())) {
             awaitIndex(sealed, held.commitIndex());
@@ -161,9 +187,14 @@ public final class PendingReads {
         return answer;
     }
 
+    CompletableFuture<Bytes> readAt(long index, Bytes query, boolean mayUseCaller) {
+        CompletableFuture<Bytes> answer = mayUseCaller ? answerOnCaller(index, query) : null;
+        return answer != null ? answer : readAt(index, query);
+    }
+
     /** Reads a state that contains every write acknowledged more than {@code stalenessNanos} ago. */
-    CompletableFuture<Bytes> readWithin(long stalenessNanos, Bytes query) {
-        return isFresh(stalenessNanos) ? readAt(0, query) : read(query, false);
+    CompletableFuture<Bytes> readWithin(long stalenessNanos, Bytes query, boolean mayUseCaller) {
+        return isFresh(stalenessNanos) ? readAt(0, query, mayUseCaller) : read(query, false);
     }
 
     /**

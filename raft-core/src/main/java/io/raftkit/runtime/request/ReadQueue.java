@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Passes reads whose index is applied to the state machine, in their order. After 20 ms of queries, the other tasks of
@@ -220,10 +222,10 @@ public final class ReadQueue implements RiskSource {
         try {
             routingGuard.requireFor(query);
             QueryCapture<Bytes> capture = machine.captureQuery(query).orElse(null);
-            Bytes result = capture == null ? machine.query(query) : null;
+            Bytes result = capture == null ? resultOf(query) : Bytes.EMPTY;
             queryBegunAt.lazySet(NO_QUERY); // a callback that blocks is no slow query
             if (capture == null) {
-                batch.answer(at, lastApplied, Objects.requireNonNull(result, "StateMachine.query returned null"));
+                batch.answer(at, lastApplied, result);
             } else {
                 pool.add(batch, at, capture, lastApplied);
             }
@@ -231,6 +233,38 @@ public final class ReadQueue implements RiskSource {
             queryBegunAt.lazySet(NO_QUERY);
             read.completeExceptionally(e);
         }
+    }
+
+    /**
+     * Answers a query that is in no batch, on a thread that has {@linkplain LendingLoop borrowed} the apply loop.
+     * Returns null if the query must wait, or has two steps.
+     */
+    @Nullable
+    IndexedAnswer answerNow(Bytes query, BooleanSupplier isOwnThread) {
+        if (!batches.isEmpty() || !condition.now().canRead() || !lifecycle.isRunning()) {
+            return null;
+        }
+        IndexedAnswer answer = new IndexedAnswer(isOwnThread);
+        noteProgress();
+        queryBegunAt.lazySet(apply.nanoTime());
+        try {
+            routingGuard.requireFor(query);
+            Optional<QueryCapture<Bytes>> capture = machine.captureQuery(query);
+            if (capture.isPresent()) {
+                capture.get().close();
+                return null;
+            }
+            answer.complete(lastApplied, resultOf(query));
+        } catch (Throwable e) {
+            answer.completeExceptionally(e);
+        } finally {
+            queryBegunAt.lazySet(NO_QUERY);
+        }
+        return answer;
+    }
+
+    private Bytes resultOf(Bytes query) {
+        return Objects.requireNonNull(machine.query(query), "StateMachine.query returned null");
     }
 
     /** The number of reads that the apply loop has begun to answer or refuse. From any thread. */

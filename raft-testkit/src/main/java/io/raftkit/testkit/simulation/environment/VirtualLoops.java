@@ -2,6 +2,7 @@ package io.raftkit.testkit.simulation.environment;
 
 import io.raftkit.model.NodeId;
 import io.raftkit.runtime.SkippingLoops;
+import io.raftkit.runtime.request.LendingLoop;
 import io.raftkit.spi.EventLoop;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -108,7 +109,7 @@ public final class VirtualLoops implements SkippingLoops {
         closed = true;
     }
 
-    private final class VirtualLoop implements EventLoop {
+    private final class VirtualLoop implements LendingLoop {
         private final Queue<Runnable> given = new ArrayDeque<>();
         private long lastTurn;
         private long busyUntil;
@@ -142,6 +143,15 @@ public final class VirtualLoops implements SkippingLoops {
                 }
             });
         }
+
+        @Override
+        public boolean tryBorrow() {
+            boolean isIdle = given.isEmpty() && !isRunning && time.now() >= busyUntil && !closed;
+            return isIdle && !owner.isTerminated() && owner.pausedUntil() <= time.now();
+        }
+
+        @Override
+        public void giveBack() {}
 
         private void whenIdle(Runnable task) {
             if (time.now() < busyUntil) {

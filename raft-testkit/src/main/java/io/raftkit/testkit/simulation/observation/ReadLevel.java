@@ -38,6 +38,11 @@ public record ReadLevel(Consistency consistency, long index, long staleNanos) {
         return new ReadLevel(consistency, 0, isLinearizable ? 0 : ANY_AGE);
     }
 
+    /** The same requirements, but the node may answer on the calling thread. */
+    public ReadLevel onCallingThread() {
+        return new ReadLevel(consistency.onCallingThread(), index, staleNanos);
+    }
+
     /** Whether the state must contain all writes acknowledged before the query. */
     public boolean isLinearizable() {
         return staleNanos == 0;

@@ -238,7 +238,8 @@ final class SessionClient {
                 ReadLevel.LINEARIZABLE);
         long least = level.index() > 0 ? seen : 0;
         pending++;
-        cluster.query(node, cluster.systemUnderTest().queries().apply(random), level, done -> {
+        ReadLevel sent = opened.lastIndex() % 2 == 0 ? level : level.onCallingThread();
+        cluster.query(node, cluster.systemUnderTest().queries().apply(random), sent, done -> {
             pending--;
             backoff.answered(done);
             if (done.outcome() == ClientRequest.Outcome.OK && done.position() < least) {

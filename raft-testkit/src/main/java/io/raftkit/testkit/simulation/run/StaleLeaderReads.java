@@ -29,6 +29,7 @@ final class StaleLeaderReads implements Observer {
     private final SimulatedCluster cluster;
     private final SplittableRandom random;
     private boolean stopped;
+    private boolean isOnCaller;
     private @Nullable NodeId formerLeader;
     private long formerLeaseEnd;
     private long nextReads;
@@ -100,7 +101,8 @@ final class StaleLeaderReads implements Observer {
                 .filter(status -> status.configuration().leaseMillis() > 0)
                 .isPresent();
         if (hasLease) {
-            ask(leader, ReadLevel.LEASE);
+            ask(leader, isOnCaller ? ReadLevel.LEASE.onCallingThread() : ReadLevel.LEASE);
+            isOnCaller = !isOnCaller;
         }
     }
 

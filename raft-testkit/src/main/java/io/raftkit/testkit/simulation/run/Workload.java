@@ -133,7 +133,9 @@ final class Workload {
             Bytes query = cluster.systemUnderTest().queries().apply(random);
             boolean mayUseLease = Draw.chance(random, leaseReads);
             cluster.counters().leaseReads += mayUseLease ? 1 : 0;
-            cluster.query(node, query, mayUseLease ? ReadLevel.LEASE : ReadLevel.LINEARIZABLE, answered);
+            ReadLevel byLease =
+                    cluster.counters().leaseReads % 2 == 0 ? ReadLevel.LEASE : ReadLevel.LEASE.onCallingThread();
+            cluster.query(node, query, mayUseLease ? byLease : ReadLevel.LINEARIZABLE, answered);
         }
     }
 
