@@ -20,7 +20,10 @@ public final class DirectMemory {
     /** Limits how many causes of an exception are inspected, because they may form a cycle. */
     private static final int MAX_CAUSES = 16;
 
-    private static final OptionalLong LIMIT = readLimit();
+    /** Read on first use, because that loads 80 classes. A client calls only {@link #isExhausted}, in a failover. */
+    private static final class Limit {
+        static final OptionalLong BYTES = readLimit();
+    }
 
     private DirectMemory() {}
 
@@ -42,12 +45,12 @@ public final class DirectMemory {
 
     /** The limit in bytes; empty if this runtime cannot tell. */
     public static OptionalLong limit() {
-        return LIMIT;
+        return Limit.BYTES;
     }
 
     /** Whether the limit is known to be below 64 MiB. Stores then leave as much as they can to Netty. */
     public static boolean isLow() {
-        return LIMIT.orElse(NEEDED_BYTES) < NEEDED_BYTES;
+        return limit().orElse(NEEDED_BYTES) < NEEDED_BYTES;
     }
 
     /** Adds the risk of a low limit. It is equal for all components, so that a node or host lists it once. */
@@ -55,7 +58,7 @@ public final class DirectMemory {
         if (!isLow()) {
             return others;
         }
-        String description = "the JVM has only " + (LIMIT.orElseThrow() >> 20) + " MiB of direct memory, so large"
+        String description = "the JVM has only " + (limit().orElseThrow() >> 20) + " MiB of direct memory, so large"
                 + " commands and answers can fail: " + ADVICE + " to at least " + (NEEDED_BYTES >> 20) + "M";
         return Stream.concat(others.stream(), Stream.of(new Risk(Risk.Kind.SETUP, description)))
                 .toList();

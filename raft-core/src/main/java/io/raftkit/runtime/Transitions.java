@@ -77,7 +77,7 @@ final class Transitions {
         boolean isSameLeader =
                 changed.term() == lastChange.term() && Objects.equals(changed.leader(), lastChange.leader());
         if (!isSameLeader) {
-            proposals.leaderChanged(changed.isLeader());
+            proposals.leaderChanged(changed.leader());
             reads.leaderChanged(changed.leader());
         }
         if (!isSameLeader && changed.leader() != null) {

@@ -241,6 +241,10 @@ final class Ports implements AutoCloseable {
         return Optional.ofNullable(httpAddress);
     }
 
+    synchronized boolean isListening() {
+        return clients != null || http != null;
+    }
+
     /** Stops accepting clients. The future completes when all pending requests are answered. */
     synchronized CompletableFuture<Void> drain() {
         isOpen = false;

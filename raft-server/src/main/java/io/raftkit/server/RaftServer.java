@@ -6,6 +6,7 @@ import io.raftkit.error.NodeStoppedException;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.Risk;
 import io.raftkit.recovery.Stores;
+import io.raftkit.runtime.Rehearsal;
 import io.raftkit.server.http.RequestHandler;
 import io.raftkit.server.settings.ApplicationSpec;
 import io.raftkit.server.settings.ServerSpec;
@@ -128,6 +129,9 @@ public final class RaftServer implements AutoCloseable {
                         .map(line -> new Risk(Risk.Kind.SETUP, line))
                         .toList());
                 ports.open();
+                if (!spec.plan().others().isEmpty()) {
+                    timer.execute(Rehearsal::runOnce);
+                }
                 return this;
             });
         } catch (RuntimeException | Error e) {
@@ -256,7 +260,7 @@ public final class RaftServer implements AutoCloseable {
     }
 
     /**
-     * Stops accepting connections, hands leadership over, answers the pending requests, and closes the node and the
+     * Hands leadership over, stops accepting connections, answers the pending requests, and closes the node and the
      * directory. Requests that take longer than {@code stopTimeout} are answered with a failure. Further calls wait for
      * the first, and throw its failure.
      *
@@ -290,11 +294,11 @@ public final class RaftServer implements AutoCloseable {
         timer.shutdownNow();
         try (served;
                 ports) {
-            CompletableFuture<Void> answered = ports.drain();
-            if (!answered.isDone()) {
-                served.handOver();
-                awaitAtMost(answered, spec.network().stopTimeout());
+            if (ports.isListening()) {
+                served.handOver(); // first: the other servers would forward its clients' commands back to it
             }
+            CompletableFuture<Void> answered = ports.drain();
+            awaitAtMost(answered, spec.network().stopTimeout());
             try {
                 served.stop();
             } finally {

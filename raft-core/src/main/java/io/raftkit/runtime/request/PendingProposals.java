@@ -90,11 +90,19 @@ public final class PendingProposals {
     }
 
     /** A command of one of this node's clients. */
-    private record Request(RequestId id, Bytes command, long receivedAt, Answer<?> answer)
-            implements PendingRequests.Request {
+    private record Request(Proposal proposal, long receivedAt, Answer<?> answer) implements PendingRequests.Request {
+        @Override
+        public RequestId id() {
+            return proposal.id();
+        }
+
+        Bytes command() {
+            return proposal.command();
+        }
+
         @Override
         public long bytes() {
-            return command.length() + OVERHEAD_BYTES;
+            return command().length() + OVERHEAD_BYTES;
         }
 
         @Override
@@ -140,6 +148,7 @@ public final class PendingProposals {
 
     private final PendingRequests<Request> requests;
     private final ProposalLoadShedder shedder;
+    private final HeldCommands held;
     private final NodeSettings settings;
     private final Inbox inbox;
     private final Peers peers;
@@ -167,6 +176,8 @@ public final class PendingProposals {
         this.isOwnThread = loops.isOwnThread();
         this.requests = new PendingRequests<>(settings, loops);
         this.shedder = new ProposalLoadShedder(settings, raft, apply, inbox, availability, lifecycle, this::refuse);
+        this.held = new HeldCommands(
+                settings, apply, lifecycle, availability, id -> requests.fail(id, () -> availability.notLeader(null)));
     }
 
     /** The reason is sent as the result of a forwarded proposal. */
@@ -257,10 +268,11 @@ public final class PendingProposals {
         }
         long now = raft.nanoTime();
         synchronized (requests) {
-            Request request = new Request(requests.nextId(), command, now, answer);
+            Request request =
+                    new Request(new Proposal(requests.nextId(), command, isOfSession, checkedBy), now, answer);
             requests.reserve(request.bytes());
             requests.add(request);
-            return new Proposal(request.id(), command, isOfSession, checkedBy);
+            return request.proposal();
         }
     }
 
@@ -420,9 +432,12 @@ public final class PendingProposals {
         shedder.forwarded(message.proposals());
     }
 
-    /** Fails the proposals that were forwarded to the previous leader, which may never answer. */
-    public void leaderChanged(boolean isLeader) {
-        shedder.leaderChanged(isLeader, peers.members().size());
+    /** Continues the held commands, and fails those forwarded to the previous leader, which may never answer. */
+    public void leaderChanged(@Nullable NodeId leader) {
+        shedder.leaderChanged(settings.self().equals(leader), peers.members().size());
+        if (leader != null) {
+            apply.execute(lifecycle.guard(() -> held.leaderKnown().forEach(this::proposeAgain)));
+        }
         List<RequestId> unanswered = requests.removeForwarded();
         if (!unanswered.isEmpty()) {
             apply.execute(lifecycle.guard(() -> unanswered.forEach(
@@ -448,6 +463,9 @@ public final class PendingProposals {
             return;
         }
         requests.answered(id);
+        if (outcome == Outcome.NOT_LEADER && tryHold(id)) {
+            return;
+        }
         Request request = requests.remove(id);
         if (request != null && outcome == Outcome.APPLIED) {
             request.answer().complete(index, result);
@@ -457,6 +475,32 @@ public final class PendingProposals {
             boolean isOfOpenSession = outcome == Outcome.UNSUPPORTED && !SessionRequest.opens(request.command());
             request.answer()
                     .completeExceptionally(isOfOpenSession ? outdated(leader) : failure(outcome, index, leader));
+        }
+    }
+
+    /** A follower that does not forward commands refuses them under every leader, so waiting would not help. */
+    private boolean tryHold(RequestId id) {
+        Request request = requests.get(id);
+        return request != null
+                && request.proposal().isOfSession()
+                && SessionRequest.hasCommand(request.command())
+                && settings.config().forwardProposals()
+                && held.tryHold(id);
+    }
+
+    /** The command gets a new id, so that no answer to its first attempt can decide the second. */
+    private void proposeAgain(RequestId id) {
+        Request first = requests.remove(id);
+        if (first == null) {
+            return;
+        }
+        try {
+            shedder.offer(open(first.command(), true, first.proposal().checkedBy(), first.answer()));
+        } catch (RaftException e) {
+            first.answer().completeExceptionally(e);
+        }
+        if (!lifecycle.isRunning()) {
+            close(); // the node may have failed its pending requests while this one was not among them
         }
     }
 
