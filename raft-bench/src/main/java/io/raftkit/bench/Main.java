@@ -2,6 +2,7 @@ package io.raftkit.bench;
 
 import io.raftkit.bench.compare.CompareCommand;
 import io.raftkit.bench.compare.FailoverCommand;
+import io.raftkit.bench.compare.GapsCommand;
 import io.raftkit.bench.compare.GroupsCommand;
 import io.raftkit.bench.compare.JmhRun;
 import io.raftkit.bench.compare.LatencyCommand;
@@ -36,6 +37,7 @@ import picocli.CommandLine.ScopeType;
             CompareCommand.class,
             LatencyCommand.class,
             FailoverCommand.class,
+            GapsCommand.class,
             RestartCommand.class,
             GroupsCommand.class,
             ServersCommand.class,

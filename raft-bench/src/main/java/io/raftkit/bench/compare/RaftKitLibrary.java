@@ -101,6 +101,10 @@ public class RaftKitLibrary implements RaftLibrary {
         return new Server(started.node(), started::close, adapters.state(), member.reads());
     }
 
+    Consistency tune(Consistency consistency) {
+        return consistency;
+    }
+
     /** False for subclasses, because their settings apply only to a standalone node. */
     @Override
     public boolean hasGroups() {
@@ -206,11 +210,12 @@ public class RaftKitLibrary implements RaftLibrary {
             this.access = port == null ? node : RaftClient.connect(node.id() + "=:" + port.port());
             this.hasSession = way == Way.SESSION || way == Way.CLIENT;
             this.leaseMillis = level == ReadLevel.LEASE ? LEASE_MILLIS : 0;
-            this.consistency = switch (level) {
-                case LINEARIZABLE -> Consistency.LINEARIZABLE;
-                case LEASE -> Consistency.LEASE;
-                case LOCAL -> Consistency.LOCAL;
-            };
+            this.consistency = tune(
+                    switch (level) {
+                        case LINEARIZABLE -> Consistency.LINEARIZABLE;
+                        case LEASE -> Consistency.LEASE;
+                        case LOCAL -> Consistency.LOCAL;
+                    });
         }
 
         /**

@@ -1,5 +1,6 @@
 package io.raftkit.bench.compare;
 
+import io.raftkit.Consistency;
 import io.raftkit.RaftNodeBuilder;
 import io.raftkit.bench.cluster.DiskStateMachine;
 import io.raftkit.model.RaftConfig;
@@ -20,6 +21,19 @@ public final class RaftKitVariants {
         @Override
         RaftNodeBuilder tune(RaftNodeBuilder builder) {
             return builder.nonBlocking();
+        }
+    }
+
+    /** Lets reads run on the thread of the load, see {@link Consistency#onCallingThread}. */
+    public static final class OnCaller extends RaftKitLibrary {
+        /** For {@link java.util.ServiceLoader}. */
+        public OnCaller() {
+            super("raftkit-on-caller", "onCallingThread()");
+        }
+
+        @Override
+        Consistency tune(Consistency consistency) {
+            return consistency.onCallingThread();
         }
     }
 

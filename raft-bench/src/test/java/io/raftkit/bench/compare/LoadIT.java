@@ -412,6 +412,23 @@ class LoadIT {
         assertThat(directory).isEmptyDirectory();
     }
 
+    @Test
+    void clientWritesAgainAfterAKillAStopAndATransfer() throws Exception {
+        GapsCommand command = new GapsCommand();
+        Parser.of(command)
+                .parseArgs(
+                        "--repeats=1",
+                        "--settle=1s",
+                        "--heap=256m",
+                        "--jvm-options=-XX:TieredStopAtLevel=1",
+                        "--dir=" + directory);
+
+        List<String> gaps = command.measure().rows().get(1);
+
+        assertThat(gaps.subList(1, 4)).allSatisfy(millis -> assertThat(millis).matches("[1-9].*"));
+        assertThat(directory).isEmptyDirectory();
+    }
+
     /** No bound from above: that would be a timed test. */
     @Test
     void membersInProcessesCommitThroughTlsAndTheProxy() throws Exception {

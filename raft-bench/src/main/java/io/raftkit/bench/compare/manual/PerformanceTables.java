@@ -56,7 +56,7 @@ final class PerformanceTables {
         tables.put("bank", bank());
         tables.put("writes", writes());
         tables.put("reads", reads("linearizable", of("reads")));
-        tables.put("lease", reads("lease", of("lease")));
+        tables.put("lease", leaseReads());
         tables.put("network", network());
         tables.put("state", state());
         tables.put("served", served());
@@ -65,6 +65,7 @@ final class PerformanceTables {
         tables.put("snapshots", snapshots());
         tables.put("readme", readme());
         tables.put("restart", printed("restart"));
+        tables.put("gaps", printed("gaps"));
         tables.put("servers", printed("servers", "p50 ms"));
         tables.put("idle", printed("idle", "library"));
         tables.put("failover", printed("failover", "library", "failovers", "p99 ms"));
@@ -162,6 +163,14 @@ final class PerformanceTables {
 
     private static TextTable reads(String kind, Figures all) {
         return rates(kind + " reads", all.contenders(), byConcurrency(all));
+    }
+
+    private TextTable leaseReads() {
+        return reads("lease", of("lease"))
+                .row(row(
+                        "**on the caller, relative to the best peer**",
+                        byConcurrency(of("lease")),
+                        all -> all.only("raftkit-on-caller").relativeTo(all.peers())));
     }
 
     /** The figures of a table's columns, by their headings. */

@@ -54,11 +54,12 @@ public record Section(String name, String command, String brief, List<String> co
                     "failover",
                     "failover --faults killed,silent --repeats 7 --settle 2s",
                     "failover --faults killed,silent --repeats 1 --settle 1s --heap 512m"),
+            once("gaps", "gaps --contenders raftkit-bank,etcd", "gaps --repeats 1 --settle 1s --heap 512m"),
             turns("writes", "raftkit,jraft-defaults,jraft,microraft", ENGINE + "--outstanding 1,64,1024"),
             turns("large", "raftkit,jraft-defaults,jraft", LARGE_VALUES),
             turns("tls", "raftkit", ENGINE + "--outstanding 64,1024 --tls --round-trip 0,20"),
             turns("reads", "raftkit,jraft,microraft", READS + "linearizable --warmup 18s"),
-            turns("lease", "raftkit,jraft", READS + "lease --warmup 9s"),
+            turns("lease", "raftkit,raftkit-on-caller,jraft", READS + "lease --warmup 9s"),
             once(
                     "servers",
                     "servers --warmup 60s --window 3s",

@@ -1,5 +1,7 @@
 package io.raftkit.bench.compare.process;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.raftkit.bench.cluster.Completion;
@@ -13,6 +15,7 @@ import io.raftkit.bench.compare.UsageException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.Proxy;
 import java.net.URI;
 import java.net.URLConnection;
@@ -93,6 +96,27 @@ public final class EtcdLibrary implements RemoteLibrary {
     @Override
     public Requester connect(MemberConfig server, int clientPort) throws InterruptedException {
         return new EtcdClient().connect(server.host(), clientPort);
+    }
+
+    /** Transfers leadership between the servers with these client addresses, and returns whether etcd has done so. */
+    public static boolean transfer(String leader, String target) throws IOException {
+        String id =
+                post(target, "status", "{}").path("header").path("member_id").asText();
+        return !post(leader, "transfer-leadership", "{\"targetID\": \"" + id + "\"}")
+                .has("error");
+    }
+
+    private static JsonNode post(String address, String method, String json) throws IOException {
+        URLConnection request = URI.create("http://" + address + "/v3/maintenance/" + method)
+                .toURL()
+                .openConnection(Proxy.NO_PROXY);
+        request.setDoOutput(true);
+        try (OutputStream body = request.getOutputStream()) {
+            body.write(json.getBytes(StandardCharsets.UTF_8));
+        }
+        try (InputStream answer = request.getInputStream()) {
+            return new ObjectMapper().readTree(answer);
+        }
     }
 
     private record Etcd(Process process, int clientPort) implements RunningServer {

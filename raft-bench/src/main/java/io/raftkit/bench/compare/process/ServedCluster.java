@@ -98,6 +98,16 @@ public final class ServedCluster implements MeasuredCluster {
         return configs.get(server).host() + ":" + clientPorts.get(server);
     }
 
+    /** Opens a client of one server, which the caller must close. */
+    public Requester connectTo(int server) throws Exception {
+        return library.connect(configs.get(server), clientPorts.get(server));
+    }
+
+    /** The process of a server that runs. */
+    public ProcessHandle process(int server) {
+        return processes.get(server).handle();
+    }
+
     /** Replaces the process of a server, and waits until it has started on its old data. */
     public void restart(int server) throws IOException {
         processes.get(server).close();

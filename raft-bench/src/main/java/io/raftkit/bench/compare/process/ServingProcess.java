@@ -51,10 +51,13 @@ final class ServingProcess implements RunningServer {
             RunningServer server = ((RemoteLibrary) RaftLibrary.named(arguments[0]))
                     .serve(JSON.readValue(arguments[1], MemberConfig.class), Integer.parseInt(arguments[2]));
             ClusterJvms.register();
+            Thread onSigterm = new Thread(server::close);
+            Runtime.getRuntime().addShutdownHook(onSigterm);
             while (System.in.read() >= 0) {
                 server.requireNoFailure();
                 System.out.println(server.isLeader() ? LEADS : FOLLOWS);
             }
+            Runtime.getRuntime().removeShutdownHook(onSigterm);
             exit = 0;
         } catch (Exception | Error e) {
             e.printStackTrace(System.err);

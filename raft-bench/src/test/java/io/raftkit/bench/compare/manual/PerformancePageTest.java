@@ -212,7 +212,7 @@ class PerformancePageTest {
 
         started.clear();
         results().measure(section("lease"), this::run, LIMITS);
-        assertThat(started).containsExactly("jraft,raftkit");
+        assertThat(started).containsExactly("raftkit-on-caller,jraft,raftkit");
         String header = "| lease reads/s; concurrent: | 1 | 64 | 1024 |\n| --- | ---:| ---:| ---:|\n";
         assertThat(publish()).contains(header + "| `raftkit` | 120,000 (110,000-130,000) |");
     }
