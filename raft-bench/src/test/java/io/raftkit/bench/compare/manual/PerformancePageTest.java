@@ -66,7 +66,7 @@ class PerformancePageTest {
     private double run(List<String> arguments, Path output) throws IOException {
         double otherLoad = otherLoads.isEmpty() ? 1 : otherLoads.remove();
         Files.writeString(output, PRINTED);
-        if (arguments.contains("--contenders")) {
+        if (arguments.contains("--contenders") && arguments.contains("--windows")) {
             String names = arguments.get(arguments.indexOf("--contenders") + 1);
             started.add(names);
             boolean isAlone = !names.contains(",");
