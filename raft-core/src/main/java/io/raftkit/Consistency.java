@@ -108,8 +108,9 @@ public final class Consistency {
      * requestTimeout} cannot end it.
      *
      * <p>The node does so if the query needs no message and the state machine is idle, so calls of the state machine
-     * still never overlap. Otherwise the query runs as usual. It always does with {@link #LINEARIZABLE}, {@code
-     * captureQuery}, a state on disk, a host of groups, event loops of your own, or a {@code RaftClient}.
+     * still never overlap. Otherwise the query runs as usual. It always does with {@link #LINEARIZABLE}, a state on
+     * disk, a host of groups, event loops of your own, or a {@code RaftClient}. So does a query that {@code
+     * captureQuery} answers, after a first capture that is discarded.
      *
      * @return an object that {@linkplain #equals equals} this one, because it requires the same freshness
      */

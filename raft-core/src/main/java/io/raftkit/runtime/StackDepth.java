@@ -6,7 +6,7 @@ package io.raftkit.runtime;
  */
 final class StackDepth {
     /** Counting frames takes microseconds, so a result is used for this many calls. */
-    private static final int CALLS_PER_COUNT = 64;
+    private static final int CALLS_PER_COUNT = 16;
 
     private static final int MAX_FRAMES = 512;
     private static final ThreadLocal<StackDepth> OF_THREAD = ThreadLocal.withInitial(StackDepth::new);

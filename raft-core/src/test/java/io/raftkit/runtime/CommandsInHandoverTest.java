@@ -1,7 +1,6 @@
 package io.raftkit.runtime;
 
 import static io.raftkit.fixtures.VirtualCluster.ELECTION_TIMEOUT;
-import static io.raftkit.fixtures.VirtualCluster.HEARTBEAT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.Session;
@@ -115,11 +114,20 @@ class CommandsInHandoverTest {
         Session session = cluster.get(Session.open(cluster.node("a")));
         beginHandover(Message.TimeoutNow.class);
         CompletableFuture<Bytes> answer = session.propose(Bytes.EMPTY);
-        cluster.pass(ELECTION_TIMEOUT.dividedBy(4).plus(HEARTBEAT));
+        cluster.pass(ELECTION_TIMEOUT.dividedBy(2));
         assertThat(answer.cancel(false)).isTrue();
 
         endHandover();
         assertThat(Counter.countIn(cluster.get(session.propose(Bytes.EMPTY)))).isEqualTo(1);
+    }
+
+    @Test
+    void commandIsAppliedSoonAfterAFailedTransfer() {
+        Session session = cluster.get(Session.open(cluster.node("a")));
+        beginHandover(Message.TimeoutNow.class);
+        CompletableFuture<Bytes> answer = session.propose(Bytes.EMPTY);
+        cluster.pass(ELECTION_TIMEOUT.plusMillis(130));
+        assertThat(answer).isCompleted();
     }
 
     @Test

@@ -311,9 +311,11 @@ public final class RaftServer implements AutoCloseable {
         }
     }
 
-    static void awaitAtMost(CompletableFuture<?> step, Duration limit) {
-        step.handle((result, failure) -> true)
-                .completeOnTimeout(false, limit.toNanos(), TimeUnit.NANOSECONDS)
+    /** Returns whether the step has succeeded in time. Unlike a request's future, also waits in a callback. */
+    static boolean awaitAtMost(CompletableFuture<?> step, Duration limit) {
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        var unused = step.whenComplete((result, failure) -> ended.complete(failure == null));
+        return ended.completeOnTimeout(false, limit.toNanos(), TimeUnit.NANOSECONDS)
                 .join();
     }
 }

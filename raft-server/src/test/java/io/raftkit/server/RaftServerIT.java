@@ -331,6 +331,20 @@ class RaftServerIT {
     }
 
     @Test
+    void callbackCanCloseALeaderThatHasAPort() {
+        RaftServer server = start(member(1, 1).clients(":0"));
+        server.node().whenReady().join();
+        CompletableFuture<Bytes> later = server.node()
+                .query(Bytes.EMPTY, Consistency.atLeast(server.node().status().commitIndex() + 20));
+        CompletableFuture<Void> closed = later.thenRun(server::close);
+        for (int i = 0; i < 20; i++) {
+            var unused = server.node().propose(Bytes.EMPTY);
+        }
+        closed.join();
+        assertThat(server.node().health().isLive()).isFalse();
+    }
+
+    @Test
     void stopRefusesNewConnectionsAndAnswersPendingRequests() {
         CompletableFuture<Void> arrived = new CompletableFuture<>();
         CompletableFuture<Void> mayGoOn = new CompletableFuture<>();

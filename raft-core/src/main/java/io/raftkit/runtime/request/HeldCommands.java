@@ -14,8 +14,7 @@ import java.util.function.Consumer;
  * were refused, their sessions would poll with pauses that double, and later commands would overtake them.
  *
  * <p>A session cannot withdraw a command while it waits for the answer. So for each leader, commands are held only
- * once, for at most a quarter of an election timeout. They stay pending, which limits their bytes. Used on the apply
- * loop.
+ * once, and briefly. They stay pending, which limits their bytes. Used on the apply loop.
  */
 final class HeldCommands {
     private enum State {
@@ -59,7 +58,7 @@ final class HeldCommands {
         if (state == State.READY) {
             state = State.HOLDING;
             long begunAfter = leaders;
-            apply.schedule(settings.config().electionTimeout().toNanos() / 4, lifecycle.guard(() -> {
+            apply.schedule(holdNanos(), lifecycle.guard(() -> {
                 if (leaders == begunAfter) {
                     end(State.REFUSING).forEach(refuse);
                 }
@@ -67,6 +66,14 @@ final class HeldCommands {
         }
         held.add(id);
         return true;
+    }
+
+    /**
+     * Two fifths of an election timeout. A failed transfer lasts a whole one, and by default the session's next six
+     * pauses then end just after it.
+     */
+    private long holdNanos() {
+        return 2 * settings.config().electionTimeout().toNanos() / 5;
     }
 
     /** Returns the commands to propose again, in their order. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.raftkit.consensus.Input;
+import io.raftkit.consensus.ReadLease;
 import io.raftkit.error.OverloadedException;
 import io.raftkit.fixtures.Echo;
 import io.raftkit.fixtures.VirtualLoop;
@@ -24,6 +25,8 @@ import io.raftkit.runtime.node.Peers;
 import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.runtime.state.ConditionTracker;
 import io.raftkit.runtime.state.ReplicaCondition;
+import io.raftkit.spi.EventLoops;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -45,15 +48,19 @@ class PendingReadsTest {
     private final Lifecycle lifecycle = new Lifecycle(settings);
     private final Inbox inbox = new Inbox(loops, lifecycle, new Measurements(settings), settings);
     private final ConditionTracker condition = new ConditionTracker(settings, new MemorySnapshotStore());
-    private final PendingReads reads = new PendingReads(
-            settings,
-            loops,
-            inbox,
-            new Peers(new MemoryNetwork().transport(NodeId.of("n1")), settings),
-            ApplicationState.of(new Echo()),
-            lifecycle,
-            condition,
-            new Availability(settings, loop));
+    private final PendingReads reads = readsOn(loops);
+
+    private PendingReads readsOn(NodeLoops given) {
+        return new PendingReads(
+                settings,
+                given,
+                inbox,
+                new Peers(new MemoryNetwork().transport(NodeId.of("n1")), settings),
+                ApplicationState.of(new Echo()),
+                lifecycle,
+                condition,
+                new Availability(settings, loop));
+    }
 
     /** Starts a read and hands it to the core. */
     private RequestId start(boolean mayUseLease) {
@@ -80,6 +87,25 @@ class PendingReadsTest {
     private void ready(RequestId read, long index) {
         reads.ready(List.of(read), index);
         loop.run();
+    }
+
+    @Test
+    void callerReadsByALeaseOnlyUntilItEnds() {
+        LendingLoop lender = (LendingLoop) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {LendingLoop.class},
+                (proxy, method, arguments) ->
+                        method.getDeclaringClass() == LendingLoop.class ? true : method.invoke(loop, arguments));
+        EventLoops lending = (EventLoops) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {EventLoops.class}, (proxy, open, arguments) -> lender);
+        PendingReads onCaller =
+                readsOn(new NodeLoops(lending, new MemoryNetwork().transport(settings.self()), settings));
+        onCaller.useLease(new ReadLease(0, loop.clocks(), WAIT.toNanos(), loop.nanoTime()));
+
+        loop.pass(WAIT.dividedBy(2));
+        assertThat(onCaller.readByLease(QUERY, true)).isCompletedWithValue(QUERY);
+        loop.pass(WAIT.dividedBy(2));
+        assertThat(onCaller.readByLease(QUERY, true)).isNotDone();
     }
 
     @Test
