@@ -51,6 +51,8 @@ module io.raftkit.core {
             io.raftkit.storage.mapdb,
             io.raftkit.storage.rocksdb,
             io.raftkit.transport.netty;
+    exports io.raftkit.rehearsal to
+            io.raftkit.server;
     exports io.raftkit.runtime.startup to
             io.raftkit.cli,
             io.raftkit.server;

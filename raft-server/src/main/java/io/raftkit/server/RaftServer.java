@@ -6,7 +6,7 @@ import io.raftkit.error.NodeStoppedException;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.Risk;
 import io.raftkit.recovery.Stores;
-import io.raftkit.runtime.Rehearsal;
+import io.raftkit.rehearsal.Rehearsal;
 import io.raftkit.server.http.RequestHandler;
 import io.raftkit.server.settings.ApplicationSpec;
 import io.raftkit.server.settings.ServerSpec;

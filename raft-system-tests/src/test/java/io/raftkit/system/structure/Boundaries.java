@@ -107,6 +107,7 @@ public final class Boundaries {
                             "libraries.DirectMemory",
                             "runtime.request.CancellationScope",
                             "runtime.session.ImportedState",
+                            "rehearsal.Rehearsal",
                             "client.access.*",
                             "client.admin.*",
                             "client.backup.*",
@@ -147,6 +148,7 @@ public final class Boundaries {
                     "raft-testkit",
                     Set.of(
                             "runtime.SkippingLoops",
+                            "runtime.request.LendingLoop",
                             "runtime.TypedCommand",
                             "consensus.CommandStamp",
                             "consensus.CoreSettings",

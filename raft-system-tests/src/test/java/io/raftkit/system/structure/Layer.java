@@ -37,6 +37,7 @@ record Layer(String packages, List<Layer> mayUse) {
     static final Layer HOST = layer("host..", DEPLOYMENT, MODEL, ERROR, CONSENSUS, SPI, DAMAGE, STORE, RUNTIME);
     static final Layer RECOVERY = layer("recovery..", DEPLOYMENT, MODEL, ERROR, CONSENSUS, SPI, RUNTIME);
     static final Layer CODEC = layer("codec..", MODEL, ERROR, CONSENSUS, SPI);
+    static final Layer REHEARSAL = layer("rehearsal..", MODEL, CONSENSUS, SPI, CODEC);
     static final Layer API = layer(
             "", DEPLOYMENT, MODEL, ERROR, CONSENSUS, SPI, MACHINES, SESSION, RUNTIME, HOST, RECOVERY, MEMORY, CODEC);
     static final Layer TYPED = layer("typed..", MODEL, ERROR, SPI, SHAPES, SESSION, API, LIBRARIES);
@@ -61,6 +62,7 @@ record Layer(String packages, List<Layer> mayUse) {
     static final Layer METRICS = layer("metrics..", MODEL, ERROR, SPI, API);
     static final Layer SERVER = layer(
             "server..",
+            REHEARSAL,
             DEPLOYMENT,
             MODEL,
             ERROR,
@@ -151,6 +153,7 @@ record Layer(String packages, List<Layer> mayUse) {
                 TYPED,
                 RECOVERY,
                 CODEC,
+                REHEARSAL,
                 MEMORY,
                 NETTY,
                 CLIENT,

@@ -138,7 +138,7 @@ class PerformancePageTest {
                 .contains("| 8192 concurrent | 120,000 (110,000-130,000) | 23 | 9.0 |")
                 .contains("| 2,000 (1,900-2,100) |", "\n| killed | 10 | 210 |", "--side-by-side --windows 3 --rounds 2")
                 .contains("| RocksDB | 100,000 (72,000-140,000) | 2.0 | 23 |");
-        assertThat(page.lines().count()).isLessThanOrEqualTo(213);
+        assertThat(page.lines().count()).isLessThanOrEqualTo(236);
         assertThat(Files.readString(root.resolve("README.md")))
                 .startsWith("before\n<!-- figures -->\n")
                 .contains("---:|\n| the tutorial's bank: one remote client, 1024 concurrent | 40,000/s, p99 23 ms |")

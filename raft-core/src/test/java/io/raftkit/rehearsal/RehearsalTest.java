@@ -1,4 +1,4 @@
-package io.raftkit.runtime;
+package io.raftkit.rehearsal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.raftkit.runtime;
+package io.raftkit.rehearsal;
 
 import io.raftkit.codec.MalformedMessageException;
 import io.raftkit.codec.MessageCodec;
