@@ -350,7 +350,7 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
 
     /**
      * Like {@link #rebuildState()}, but takes the snapshot from a member whose state you know to be correct. Works even
-     * if this node's state is neither outvoted nor corrupt.
+     * if this node's state is neither outvoted nor corrupt. A server counts as a member until its removal is committed.
      */
     public CompletableFuture<Long> rebuildState(NodeId source) {
         return requests.rebuildState(source);

@@ -114,7 +114,8 @@ interface NodeComponent extends StartedNode {
 
     @Override
     default void rebuildState(@Nullable NodeId source, CompletableFuture<Long> answer) {
-        rebuild().request(source, answer);
+        NodeStatus now = status();
+        rebuild().request(source, now.configurationIndex() > now.commitIndex(), answer);
     }
 
     @Override
