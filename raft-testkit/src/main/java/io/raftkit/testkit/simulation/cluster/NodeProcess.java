@@ -146,7 +146,7 @@ final class NodeProcess implements VirtualTime.Owner, NodeListener {
         end();
         log.crash();
         snapshots.crash();
-        node.stateDisk().crash(random);
+        cluster.time().runApart(() -> node.stateDisk().crash(random)); // a message of another node may cause the crash
     }
 
     /** Notifies the observers if the last event changed the node's {@link NodeStatus}. */

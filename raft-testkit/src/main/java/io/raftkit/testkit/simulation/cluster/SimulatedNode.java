@@ -105,6 +105,7 @@ public final class SimulatedNode implements Machine {
 
     /** Sets the suffrage that the node requests at its next start; null for none. */
     public void joinAs(@Nullable Suffrage suffrage) {
+        newestFeatures = newestFeatures(); // a node that has joined with the newest release is never downgraded
         joinAs = suffrage;
     }
 

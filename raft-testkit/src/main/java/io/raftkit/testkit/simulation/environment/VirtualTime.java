@@ -110,6 +110,13 @@ public final class VirtualTime {
         work += nanos;
     }
 
+    /** Runs an action of another process within the running task, without adding its work to that task. */
+    public void runApart(Runnable action) {
+        long before = work;
+        action.run();
+        work = before;
+    }
+
     /** The nanoseconds that {@link #work(long)} has added to the running task so far. */
     long work() {
         return work;
