@@ -115,6 +115,20 @@ class PlacementTest {
     }
 
     @Test
+    void nextLeaderThatMissedTheEndOfAFailedMoveDoesNotAddTheTargetAgain() {
+        CompletableFuture<Void> move = hosts.host("n1").move(A, endpoint("n4"));
+        hosts.await("an observer", () -> configuration().concerns(N4));
+        kill("n4");
+        tap("n2").loseTo(NodeId.of("n3"), Message.ProposalResponse.class::isInstance); // reports are in these
+        assertThatThrownBy(() -> hosts.result(move)).hasMessageContaining("no host answers there");
+
+        lead("n3");
+        hosts.loop.pass(VirtualCluster.ELECTION_TIMEOUT);
+
+        assertVoters("n1", "n2", "n3");
+    }
+
+    @Test
     void targetRemindsMembersThatHaveAllRestarted() {
         moveUntilObserver();
         List.of("n1", "n2", "n3").forEach(this::kill);
