@@ -215,7 +215,11 @@ final class HostProcess implements VirtualTime.Owner, HostListener, SimulatedNet
 
     @Override
     public void sent(NodeId to, Envelope envelope) {
-        if (!(envelope.message() instanceof HostMessage)) {
+        if (envelope.message() instanceof HostMessage.GroupGone) {
+            deployment.groups().stream()
+                    .filter(group -> group.id().equals(envelope.group()))
+                    .forEach(group -> group.goneSent(to));
+        } else if (!(envelope.message() instanceof HostMessage)) {
             host.replicas()
                     .of(envelope.group())
                     .ifPresent(replica -> replica.group().sent(replica.view(), to, envelope.message()));

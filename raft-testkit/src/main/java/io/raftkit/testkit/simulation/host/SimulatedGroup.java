@@ -153,6 +153,11 @@ public final class SimulatedGroup {
         observers.sent(node, to, message);
     }
 
+    /** A host has told another one that it no longer runs its replica. */
+    void goneSent(NodeId to) {
+        oracles.goneSent(to);
+    }
+
     /**
      * Tells the {@link Oracles} that a host-level message from {@code host} has arrived. A violation that this reveals
      * is reported with the trace of this group.

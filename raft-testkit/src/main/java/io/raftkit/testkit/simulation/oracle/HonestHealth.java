@@ -114,8 +114,15 @@ final class HonestHealth implements Observer {
     public void sent(NodeView node, NodeId to, Message message) {
         update(node.id(), each -> each.isQuiet = message instanceof QuietMessage.Acknowledgement);
         notice(node.id());
+        if (message instanceof QuietMessage.Wake) {
+            wakeUpSent(to);
+        }
+    }
+
+    /** Records that a message was sent that wakes this node if it is quiet. */
+    void wakeUpSent(NodeId to) {
         Watched receiver = running.get(to);
-        if (message instanceof QuietMessage.Wake && receiver != null && receiver.isQuiet) {
+        if (receiver != null && receiver.isQuiet) {
             receiver.missedWakeUpAt = now.getAsLong();
         }
     }
@@ -126,6 +133,7 @@ final class HonestHealth implements Observer {
         if (node != null && node.missedWakeUpAt != Long.MIN_VALUE) {
             node.missedWakeUpAt = Long.MIN_VALUE;
             node.lacksSince = now.getAsLong();
+            node.lastHeard = node.lacksSince;
         }
     }
 
@@ -179,7 +187,7 @@ final class HonestHealth implements Observer {
             requireCause(id, "has finished no write to its log");
         } else if (isLongAgo(node.uncommittedSince)) {
             requireCause(id, "has committed none of its entries after " + node.status.commitIndex());
-        } else if (isLongAgo(node.lastHeard) && !node.status.isLeader()) {
+        } else if (isLongAgo(node.lastHeard) && !node.status.isLeader() && !maySleep) {
             requireCause(id, "has reached no other node");
         }
     }

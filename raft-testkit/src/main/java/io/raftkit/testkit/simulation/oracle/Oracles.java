@@ -81,6 +81,11 @@ public final class Oracles {
         honestHealth.heard(host);
     }
 
+    /** Records that a host has sent a notice to this node that its own replica of the group has stopped. */
+    public void goneSent(NodeId to) {
+        honestHealth.wakeUpSent(to);
+    }
+
     /** The committed log. */
     public CommittedLog committedLog() {
         return committedLog;
