@@ -156,7 +156,8 @@ class ChangesTest {
     private static Outcome play(Scenario scenario, Version before, Version after, Conditions conditions) {
         try {
             UpgradeRun.Ending ending = UpgradeRun.play(scenario, before, after, conditions);
-            requireRight(ending.journal());
+            // If a fault has let a refused version become active, no node is left to answer queries.
+            requireRight(ending.journal(), conditions.hasFaults() && ending.refusal() != null);
             return new Outcome(
                     ending.refusal() == null ? RIGHT : REFUSED, Objects.toString(ending.refusal(), "no refusal"));
         } catch (AssertionError e) {
@@ -165,7 +166,7 @@ class ChangesTest {
     }
 
     /** The run has found all replicas equal. This model uses neither their classes nor a codec. */
-    private static void requireRight(Journal journal) {
+    private static void requireRight(Journal journal, boolean mayLackAnswers) {
         long sum = 0;
         for (Journal.Effect effect : journal.effects()) {
             sum += Long.parseLong(WORTH.matcher(effect.command().toUtf8())
@@ -178,7 +179,11 @@ class ChangesTest {
                     .isEqualTo(sum);
         }
         assertThat(journal.effects()).hasSizeGreaterThan(2 * COMMANDS_PER_STEP);
-        assertThat(journal.answers()).map(answer -> number(answer.outputs())).containsExactly(sum);
+        if (!mayLackAnswers || !journal.answers().isEmpty()) {
+            assertThat(journal.answers())
+                    .map(answer -> number(answer.outputs()))
+                    .containsExactly(sum);
+        }
     }
 
     private static long number(List<Bytes> outputs) {

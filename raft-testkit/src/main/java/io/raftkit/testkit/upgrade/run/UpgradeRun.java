@@ -2,6 +2,7 @@ package io.raftkit.testkit.upgrade.run;
 
 import static io.raftkit.testkit.upgrade.run.Servers.FOUNDERS;
 
+import io.raftkit.RaftNode;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;
@@ -38,7 +39,8 @@ public final class UpgradeRun {
      * The outcome of a run in which no data was harmed.
      *
      * @param refusal why the new version refused the upgrade; null if the scenario was completed. After a refusal, the
-     *     old version has run again with all data, unless only a sample of it exists
+     *     old version has run again with all data, unless only a sample of it exists, or a fault has let
+     *     the new version become active
      */
     public record Ending(Journal journal, @Nullable AssertionError refusal) {
         public void requireAccepted() {
@@ -60,6 +62,9 @@ public final class UpgradeRun {
     private final List<String> steps = new ArrayList<>();
     private boolean isUpgraded;
     private boolean wasEverAnswered;
+
+    /** The last applied entry at the latest start of the scenario. Restarts after crashes do not count. */
+    private long lastOldIndex;
 
     private UpgradeRun(String name, Version before, Version after, Conditions conditions) {
         this.title = name + " (" + conditions + ")";
@@ -237,6 +242,9 @@ public final class UpgradeRun {
 
     /** Rolls all nodes back after the new version has refused the upgrade, and requires that the old version works. */
     private void retreat() {
+        if (conditions.hasFaults() && hasFailedDuringActivation()) {
+            return;
+        }
         servers.deployed().forEach((id, deployment) -> {
             servers.network().connect(id);
             if (deployment.isNew()) {
@@ -246,6 +254,22 @@ public final class UpgradeRun {
         });
         compare();
         requireOldVersionServed();
+    }
+
+    /**
+     * Whether a new command has stopped a node that had replayed its log and declared the new version, and the version
+     * was activated right after that command. Only a corrected build of the new version can continue then.
+     */
+    private boolean hasFailedDuringActivation() {
+        List<RaftNode> nodes = servers.running().stream().map(Server::node).toList();
+        List<RaftNode> failed =
+                nodes.stream().filter(node -> node.failure().isPresent()).toList();
+        return !isUpgraded
+                && !failed.isEmpty()
+                && failed.stream().allMatch(node -> node.status().lastApplied() > lastOldIndex)
+                && nodes.stream()
+                        .anyMatch(node -> node.status().configuration().levels().application()
+                                > before.version().number());
     }
 
     /**
@@ -262,6 +286,7 @@ public final class UpgradeRun {
 
     private void start(NodeId id, Deployment deployment) {
         steps.add("start " + Server.name(id, deployment));
+        lastOldIndex = journal.lastIndex();
         servers.start(id, deployment);
     }
 
