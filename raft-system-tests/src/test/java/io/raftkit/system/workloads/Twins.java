@@ -20,6 +20,9 @@ public final class Twins {
     /** How many times the twin's latency is close to it. */
     private static final double MAX_RATIO = 1.5;
 
+    /** A batch has one latency for each write that it needs. Chance decides which write gets its middle commands. */
+    private static final double NEAR_MEDIAN = 0.55;
+
     /** A node applies commands for this long, and finishes one more, before it looks at answers of the leader. */
     private static final int APPLY_TURN_MILLIS = 20;
 
@@ -74,7 +77,7 @@ public final class Twins {
         // By chance, a command may just miss a sync, or a turn of the state machine, that it gets in the twin.
         double turnMillis = platform.applyMicros() > 0 ? APPLY_TURN_MILLIS + platform.applyMicros() / 1000.0 : 0;
         double chanceMillis = platform.syncMillis() + turnMillis;
-        if (calls.millis(0.5) > MAX_RATIO * ofTwin.millis(0.5) + chanceMillis) {
+        if (calls.millis(0.5) > MAX_RATIO * ofTwin.millis(NEAR_MEDIAN) + chanceMillis) {
             differences.add("higher median");
         }
         if (calls.millis(0.99) > MAX_RATIO * ofTwin.millis(0.99) + chanceMillis) {

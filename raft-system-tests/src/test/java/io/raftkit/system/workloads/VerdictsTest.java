@@ -28,6 +28,19 @@ class VerdictsTest {
     }
 
     @Test
+    void aFewCommandsOfABatchMayMissTheFirstWrite() {
+        Calls twin = batchWithFirstWriteOf(52);
+
+        assertThat(differences(batchWithFirstWriteOf(48), twin)).isEmpty();
+        assertThat(differences(batchWithFirstWriteOf(48), batchWithFirstWriteOf(56)))
+                .containsExactly("higher median");
+    }
+
+    private static Calls batchWithFirstWriteOf(int commands) {
+        return calls(IntStream.range(0, 100).map(i -> i < commands ? 500 : 1000).toArray());
+    }
+
+    @Test
     void aCallMayFailOnlyIfItAlsoFailsInTheTwin() {
         assertThat(differences(calls(10, REFUSED), calls(10, REFUSED))).isEmpty();
         assertThat(differences(calls(10, REFUSED), calls(REFUSED, 10))).containsExactly("more failures");
