@@ -5,7 +5,9 @@ import io.raftkit.model.Levels;
 import io.raftkit.testkit.simulation.environment.Draw;
 import io.raftkit.testkit.simulation.environment.Machine;
 import io.raftkit.testkit.simulation.observation.FaultKind;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Version 2 changes the logic behind a guard, and with schemas also the types. Its rollout begins under faults or in a
@@ -15,6 +17,7 @@ import java.util.List;
 final class ApplicationUpgrades extends Feature {
     static final String STOPS_NO_NODE = "Rollout Stops No Node";
 
+    private final Set<Replica> stoppedWithAlarm = new HashSet<>();
     private boolean hasBegun;
     private boolean isInHealthyCluster;
 
@@ -54,6 +57,11 @@ final class ApplicationUpgrades extends Feature {
     private void upgrade(Machine machine) {
         hasBegun = true;
         swarm.operator.call();
+        swarm.world().groups().stream()
+                .filter(group -> group.node(machine.id())
+                        .filter(DataComparison::isReported)
+                        .isPresent())
+                .forEach(group -> stoppedWithAlarm.add(swarm.replica(group, machine.id())));
         application.install(machine.id(), 2);
         swarm.restart(machine);
     }
@@ -69,7 +77,11 @@ final class ApplicationUpgrades extends Feature {
                 !lacksCommand
                         || !isInHealthyCluster
                         || !replica.isMember()
-                        || swarm.exempts(Exemption.PEERS_IN_MINORITY, hasOnlyPeersInMinority(replica)),
+                        || swarm.exempts(Exemption.PEERS_IN_MINORITY, hasOnlyPeersInMinority(replica))
+                        || swarm.exempts(
+                                Exemption.REMOVED_COMMAND_AFTER_ALARM,
+                                stoppedWithAlarm.contains(replica)
+                                        && application.second.equals(Release.REMOVES_FEATURE)),
                 STOPS_NO_NODE,
                 () -> replica + " stops, although it has healthy peers. Version 2 has "
                         + application.second.initial().getClass().getSimpleName() + ": " + failure.getMessage());

@@ -44,6 +44,15 @@ public enum Exemption {
     PEERS_IN_MINORITY(
             "a member stops at a removed command, because its peers report differing results and give no snapshot",
             "reference/VERSION_RULES.md#removed-commands"),
+    REMOVED_COMMAND_AFTER_ALARM(
+            "a member with an alarm saves no checkpoint, and stops at a removed command while snapshots are paused",
+            "reference/VERSION_RULES.md#removed-commands"),
+    REPLAY_OF_REMOVED_COMMAND(
+            "the state of an only member is not corrupted while a release that removes a command is rolled out",
+            "reference/LIMITATIONS.md#upgrades-and-rollbacks"),
+    ROLLOUT_WITHOUT_WITNESS(
+            "a release without its guard is not outvoted, because a voter got a snapshot during another member's alarm",
+            "reference/VERSION_RULES.md#undetected-changes"),
     OUTRUN_TRANSFER(
             "with a tiny transferLogBytes, new snapshots displace the one being sent, so the clients pause",
             "guides/SNAPSHOTS.md#transfer-to-another-server"),

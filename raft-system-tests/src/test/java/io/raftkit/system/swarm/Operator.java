@@ -189,7 +189,13 @@ final class Operator {
                 && !differences.isRepairing(group)
                 && !members.isEmpty()
                 && members.size() == group.members().size()
-                && members.stream().allMatch(this::isHealthy);
+                && members.stream().allMatch(this::isHealthy)
+                && swarm.replicas(group).stream().noneMatch(Operator::mayReturnWithHungDisk);
+    }
+
+    /** A server that a spare has replaced joins again by itself, and is then a member that needs a repair. */
+    private static boolean mayReturnWithHungDisk(Replica replica) {
+        return replica.machine.faults().hangsForGood() && replica.node().isPresent() && !replica.isMember();
     }
 
     private boolean isHealthy(Replica replica) {
@@ -247,6 +253,10 @@ final class Operator {
             }
             if (startsMachines && replica.machine.faults().hangsForGood() && now.containsKey(Cause.NONE)) {
                 swarm.write(replica.group); // in an idle group, nothing reveals that a disk hangs
+            }
+            if (startsMachines && mayReturnWithHungDisk(replica)) {
+                replaceDisk(replica);
+                return;
             }
             boolean needsBackup = now.containsKey(Risk.Kind.DAMAGE) && damage.isBeyondRepair(replica);
             if (!swarm.hasFaults() && (needsBackup || DivergenceRepair.isOutvoted(node))) {

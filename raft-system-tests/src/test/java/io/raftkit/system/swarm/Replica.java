@@ -8,10 +8,14 @@ import io.raftkit.testkit.simulation.environment.Machine;
 import io.raftkit.testkit.simulation.observation.DiskContents;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** What the simulation knows about the data of one group on one disk. It outlasts the processes that use the disk. */
 final class Replica {
+    private static final Pattern MAJORITY_IN_NOTE =
+            Pattern.compile("\\w+ in entries \\d+ to \\d+ by \\S.*\\n(?!replaced at)");
+
     final Group group;
     final Machine machine;
     final DiskContents disk;
@@ -90,6 +94,11 @@ final class Replica {
     /** Whether its state is free of wrongly applied commands. */
     boolean isCorrect() {
         return books.error() == 0;
+    }
+
+    /** Whether its note names a majority with other results, and its state was not replaced since. */
+    boolean isContradicted() {
+        return MAJORITY_IN_NOTE.matcher(note.toUtf8()).lookingAt();
     }
 
     void became(Books next, StateOrigin origin) {

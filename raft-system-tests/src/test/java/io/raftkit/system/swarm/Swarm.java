@@ -148,6 +148,11 @@ public final class Swarm implements Extension {
     }
 
     @Override
+    public boolean isContradicted(NodeId node) {
+        return replica(world().groups().get(0), node).isContradicted();
+    }
+
+    @Override
     public void finish() {
         if (world instanceof ClusterWorld standalone) { // the liveness phase may have left a minority broken
             standalone.cluster.network().repairLinks();

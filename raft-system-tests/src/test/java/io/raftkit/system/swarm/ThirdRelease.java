@@ -105,7 +105,9 @@ final class ThirdRelease extends Feature {
                 group,
                 STOPS_ROLLOUT,
                 first + " is not outvoted",
-                () -> isOutvoted.getAsBoolean() || hasSkippedTheTraffic(first));
+                () -> isOutvoted.getAsBoolean()
+                        || hasSkippedTheTraffic(first)
+                        || swarm.exempts(Exemption.ROLLOUT_WITHOUT_WITNESS, lacksWitness(first)));
         swarm.coverage.add(FeatureKind.THIRD_RELEASE);
         if (isOutvoted.getAsBoolean() && random.nextBoolean()) {
             for (Machine machine : swarm.world().machines().all()) {
@@ -118,6 +120,16 @@ final class ThirdRelease extends Feature {
                 throw group.failure(STOPS_ROLLOUT, "version 3 is active, although " + first + " is outvoted");
             }
         }
+    }
+
+    /** Whether another member's alarm shows that this one alone differs, and that a peer's state is only a copy. */
+    private boolean lacksWitness(Replica upgraded) {
+        return swarm.members(upgraded.group).stream()
+                .filter(member -> !member.equals(upgraded))
+                .flatMap(member -> member.node().stream())
+                .map(node -> node.health().reason())
+                .anyMatch(reason ->
+                        reason.contains("[" + upgraded.id() + "]") && reason.contains("cannot confirm a state"));
     }
 
     private static boolean hasSkippedTheTraffic(Replica upgraded) {

@@ -42,6 +42,11 @@ public interface Extension {
         return 0;
     }
 
+    /** Whether this standalone node has stored that a majority contradicts its results. It may not report that yet. */
+    default boolean isContradicted(NodeId node) {
+        return false;
+    }
+
     /** Called after all other checks have passed. The extension may let the simulation run on. */
     default void finish() {}
 

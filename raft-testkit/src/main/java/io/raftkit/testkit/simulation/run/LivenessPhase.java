@@ -321,10 +321,11 @@ final class LivenessPhase {
     }
 
     /** Whether the node should not lead, because it differs from a majority or rebuilds its state. */
-    private static boolean isUnfitToLead(SimulatedNode node) {
+    private boolean isUnfitToLead(SimulatedNode node) {
         String reason = node.raft().map(raft -> raft.health().reason()).orElse("");
         return reason.contains(" is outvoted, so it is not ready")
                 || reason.contains(node.id() + " differs from ")
+                || cluster.extension().isContradicted(node.id())
                 || reason.contains(" is rebuilding its state");
     }
 
