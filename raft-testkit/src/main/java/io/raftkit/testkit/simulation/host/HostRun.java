@@ -72,9 +72,12 @@ public final class HostRun {
         });
         deployment.run(deployment.plan().faultNanos());
         endFaults();
+        long drainedAt = deployment.network().drainedAt();
         deployment.extension().afterFaults(clients::stop);
         deployment.perform(clients::stop);
         requireRecovery();
+        // A delayed message of a lost leader would count as a sign of life.
+        deployment.run(Math.max(0, drainedAt - deployment.time().now()));
         for (int round = 0; round < QUIET_ROUNDS; round++) {
             deployment.run(random.nextLong(2, 8) * deployment.timeout());
             loseOneOfQuietGroups();
