@@ -1,5 +1,8 @@
 package io.raftkit.examples.maelstrom;
 
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -34,12 +37,22 @@ public final class MaelstromCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        MaelstromNode node = MaelstromNode.start(System.in, System.out, data, REQUEST_LIMIT);
+        MaelstromNode node = MaelstromNode.start(System.in, standardOutput(), data, REQUEST_LIMIT);
         try {
             node.awaitEnd();
         } finally {
             node.close();
         }
         return 0;
+    }
+
+    /** Closing this stream leaves {@code System.out} open. A closed one would count as lost output. */
+    private static OutputStream standardOutput() {
+        return new BufferedOutputStream(System.out) {
+            @Override
+            public void close() throws IOException {
+                flush();
+            }
+        };
     }
 }
