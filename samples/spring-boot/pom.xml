@@ -18,7 +18,7 @@
     <dependency>
       <groupId>io.raftkit</groupId>
       <artifactId>raft-spring-boot-starter</artifactId>
-      <version>0.9.0-SNAPSHOT</version>
+      <version>0.10.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
