@@ -21,17 +21,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** An open log marks its last batch, and finds damage before the next start does. */
 class IdleLogTest {
-    private static final GroupId GROUP = GroupId.of("orders");
+    private static final GroupId GROUP = GroupId.DEFAULT;
 
     private final SharedHarness host = new SharedHarness(4096);
 
-    private LogStore open(boolean isFormat2) {
+    private LogStore open() {
         LogStore log = MapDbLogStore.open(
                 host.directory,
-                MapDbOptions.defaults()
-                        .withSegmentBytes(4096)
-                        .withReuseSegments(isFormat2)
-                        .withVolumes(new PathVolumes(host.directory)));
+                MapDbOptions.defaults().withSegmentBytes(4096).withVolumes(new PathVolumes(host.directory)));
         log.recover(new LogStore.Context(GROUP, Harness.N1, host.loop));
         return log;
     }
@@ -65,7 +62,10 @@ class IdleLogTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void theLastBatchOfAnIdleLogIsNoTornWrite(boolean isFormat2) {
-        LogStore log = open(isFormat2);
+        if (!isFormat2) {
+            OldFormats.EMPTY_LOG.copyTo(host.directory);
+        }
+        LogStore log = open();
         append(log, 1, 1);
         host.loop.passTime();
         append(log, 2, 2);
@@ -75,20 +75,20 @@ class IdleLogTest {
         kill(log::close);
         flipEntry(2);
 
-        assertThatThrownBy(() -> open(isFormat2)).isInstanceOf(DamagedLogException.class);
+        assertThatThrownBy(() -> open()).isInstanceOf(DamagedLogException.class);
     }
 
     @Test
     void aBatchThatRecoveryHasFoundIsMarkedToo() {
-        LogStore log = open(true);
+        LogStore log = open();
         append(log, 1, 2);
         kill(log::close);
-        LogStore again = open(true);
+        LogStore again = open();
         host.loop.passTime();
         kill(again::close);
         flipEntry(2);
 
-        assertThatThrownBy(() -> open(true)).isInstanceOf(DamagedLogException.class);
+        assertThatThrownBy(() -> open()).isInstanceOf(DamagedLogException.class);
     }
 
     @Test
@@ -105,7 +105,7 @@ class IdleLogTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void damageInAnOpenLogLastsUntilItsSegmentIsCompactedAndSetAside(boolean isShared) throws IOException {
-        LogStore log = isShared ? host.start().create(GROUP).store() : open(true);
+        LogStore log = isShared ? host.start().create(GROUP).store() : open();
         Verifier verifier = Verifiable.of(log);
         append(log, 1, 5);
         assertThat(verifier.verify()).isEmpty();
@@ -123,7 +123,7 @@ class IdleLogTest {
             host.start().log().close();
         } else {
             log.close();
-            open(true).close();
+            open().close();
         }
     }
 }

@@ -134,13 +134,9 @@ class StateFormatTest {
     @Test
     void aMigrationTakesStepsAndEndsWithTheSpaceOfTheLiveData() throws IOException {
         byte[] halfway;
-        try (MapDbState state = open(directory)) {
-            commit(state, 1);
+        try (MapDbState state = open(OldFormats.STATE.copyTo(directory))) {
             Map<Integer, byte[]> hashed = state.hashMap("hashed", Serializer.INTEGER, Serializer.BYTE_ARRAY);
-            IntStream.range(0, 30).forEach(i -> hashed.put(i, new byte[100_000]));
-            fill(state, 5_000, 10);
-            IntStream.range(0, 4_999).forEach(map(state)::remove);
-            commit(state, 1);
+            assertThat(map(state)).containsOnlyKeys(4_999);
             commit(state);
             IntStream.range(1, 29).filter(i -> i % 2 == 0).forEach(hashed::remove);
             commit(state, 2);
@@ -171,11 +167,9 @@ class StateFormatTest {
     @Test
     void aMigrationFindsRecordsInEachBlockOfTheIndex() throws IOException {
         long[] ids = new long[270_000];
-        try (MapDbState state = MapDbState.open(directory)) {
-            commit(state, 1);
+        try (MapDbState state = MapDbState.open(OldFormats.EMPTY_STATE.copyTo(directory))) {
             Store store = state.db().getStore();
             Arrays.setAll(ids, i -> store.put(record(i), Serializer.BYTE_ARRAY_NOSIZE));
-            commit(state, 1);
             commit(state);
             assertThat(format(States.snapshot(state))).isEqualTo("RKS2");
             assertThat(IntStream.range(0, ids.length)
@@ -188,7 +182,7 @@ class StateFormatTest {
         return Arrays.copyOf(Integer.toString(number).getBytes(UTF_8), number % 9);
     }
 
-    /** The commits convert a new state for level 1, migrate it, add more than the heap may hold, and shorten it. */
+    /** The commits migrate an old state, add more than the heap may hold, and shorten it. */
     @Tag("full")
     @Test
     void eachPowerCutLeavesTheLastCommitOrTheOneBefore() throws IOException {
@@ -197,14 +191,15 @@ class StateFormatTest {
         boolean hasCrashed = true;
         for (long change = 0; hasCrashed; change += 1 + random.nextInt(Integer.getInteger("raftkit.stride", 30))) {
             CrashFileSystem disk = CrashFileSystem.create();
-            Path own = disk.directory("state");
+            Path own = OldFormats.EMPTY_STATE.copyTo(disk.directory("state"));
+            disk.crashKeepingEverything();
             int committed = 0;
             try (MapDbState state = open(own)) {
                 disk.powerOffAfter(change);
                 for (int step = 1; step < sizes.length; committed = step++) {
                     map(state).clear();
                     fill(state, sizes[step], 30_000);
-                    commit(state, step == 1 ? 1 : 2);
+                    commit(state);
                 }
             } catch (IOException | UncheckedIOException | StorageException e) {
                 assertThat(disk.isPoweredOff())
