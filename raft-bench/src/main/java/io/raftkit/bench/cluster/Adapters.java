@@ -53,11 +53,6 @@ public record Adapters(AdapterFactory log, AdapterFactory snapshots, AdapterFact
         return named("mapdb", "file", "netty", "counter");
     }
 
-    /** Log, snapshots and network in memory, with a state that counts commands. */
-    public static Adapters inMemory() {
-        return named("memory", "memory", "memory", "counter");
-    }
-
     /** A copy with state machines that {@code machines} opens in their directories. */
     public Adapters withState(Function<Path, StateMachine> machines) {
         return new Adapters(log, snapshots, transport, new AdapterFactory() {

@@ -2,7 +2,7 @@ package io.raftkit.bench.compare;
 
 import java.util.List;
 
-/** Whole servers with the tutorial's bank. It uses only the API of 0.4.0, so that it can measure that release. */
+/** Whole servers with the tutorial's bank. */
 public class BankServer extends RaftKitServer {
     /** For {@link java.util.ServiceLoader}. */
     public BankServer() {

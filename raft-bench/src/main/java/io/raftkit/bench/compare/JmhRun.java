@@ -14,7 +14,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -33,7 +33,6 @@ import org.openjdk.jmh.runner.BenchmarkListEntry;
 import org.openjdk.jmh.runner.Runner;
 import org.openjdk.jmh.runner.RunnerException;
 import org.openjdk.jmh.runner.format.OutputFormatFactory;
-import org.openjdk.jmh.runner.options.ChainedOptionsBuilder;
 import org.openjdk.jmh.runner.options.CommandLineOptionException;
 import org.openjdk.jmh.runner.options.CommandLineOptions;
 import org.openjdk.jmh.runner.options.Options;
@@ -43,9 +42,6 @@ import org.openjdk.jmh.runner.options.VerboseMode;
 /** Runs JMH with its own command line, records the machine with the results, and prints a summary. */
 public final class JmhRun {
     private static final ObjectMapper JSON = new ObjectMapper();
-
-    /** The former parameter of {@code ClusterBenchmark}, which stands for a log, a snapshot store and a transport. */
-    private static final String PORTS = "ports";
 
     /** The package of RaftKit's suites. The class path may also have those of the user. */
     private static final String SUITES = "io.raftkit.bench.micro.";
@@ -106,7 +102,7 @@ public final class JmhRun {
         for (String argument : arguments) {
             Matcher parameter = PARAMETER.matcher(argument);
             String name = parameter.matches() ? parameter.group(1) : "";
-            if (line.getParameter(name).hasValue() && !known.contains(name.equals(PORTS) ? "transport" : name)) {
+            if (line.getParameter(name).hasValue() && !known.contains(name)) {
                 throw new UsageException("the benchmark has no parameter " + name + ", expected one of " + known);
             }
         }
@@ -136,16 +132,12 @@ public final class JmhRun {
     }
 
     private static void measure(Options line) throws IOException, RunnerException {
-        List<Options> runs = runs(line);
         String directory = line.getParameter("dir")
                 .orElse(List.of(ScratchDirectory.PARENT))
                 .iterator()
                 .next();
         Machine machine = Machine.inspect(Files.createDirectories(Path.of(directory)));
-        List<RunResult> all = new ArrayList<>();
-        for (Options run : runs) {
-            all.addAll(new Runner(run).run());
-        }
+        Collection<RunResult> all = new Runner(options(line)).run();
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         ResultFormatFactory.getInstance(ResultFormatType.JSON, new PrintStream(bytes, true, StandardCharsets.UTF_8))
                 .writeOut(all);
@@ -164,37 +156,11 @@ public final class JmhRun {
         System.out.print("\n" + new JmhReport(results).text());
     }
 
-    /** The options for each JMH run: one run, or one for each value of the former parameter {@link #PORTS}. */
-    static List<Options> runs(Options line) {
-        if (!line.getParameter(PORTS).hasValue()) {
-            return List.of(options(line).build());
-        }
-        List<Options> runs = new ArrayList<>();
-        for (String ports : line.getParameter(PORTS).get()) {
-            List<String> names = switch (ports) {
-                case "memory" -> List.of("memory", "memory", "memory");
-                case "netty-mapdb" -> List.of("mapdb", "file", "netty");
-                case "netty-tls-mapdb" -> List.of("mapdb", "file", "netty-tls");
-                default ->
-                    throw new UsageException("the former parameter ports has no value " + ports
-                            + "; use the parameters log, snapshots and transport instead");
-            };
-            ChainedOptionsBuilder run = options(line);
-            for (int i = 0; i < names.size(); i++) {
-                String kind = List.of("log", "snapshots", "transport").get(i);
-                if (!line.getParameter(kind).hasValue()) {
-                    run.param(kind, names.get(i));
-                }
-            }
-            runs.add(run.build());
-        }
-        return runs;
-    }
-
-    private static ChainedOptionsBuilder options(Options line) {
+    private static Options options(Options line) {
         return new OptionsBuilder()
                 .parent(line)
                 .addProfiler(CostProfiler.class)
-                .shouldFailOnError(line.shouldFailOnError().orElse(true));
+                .shouldFailOnError(line.shouldFailOnError().orElse(true))
+                .build();
     }
 }

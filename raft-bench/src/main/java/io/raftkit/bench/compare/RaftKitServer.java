@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * client has a session. Within the leader's process, typed commands (JSON or protobuf) also use a session, but plain
  * bytes are proposed without one.
  *
- * <p>It uses only the API of 0.3.0, so that it can measure that release.
+ * <p>It and its subclasses use only API that the previous release has, so that {@link OtherBuild} can measure it.
  */
 public class RaftKitServer implements RemoteLibrary {
     private final String name;

@@ -24,7 +24,7 @@ import org.mapdb.Serializer;
 import org.mapdb.volume.MappedFileVol;
 
 /** A way to write log entries durably. */
-public interface AppendTarget extends AutoCloseable {
+interface AppendTarget extends AutoCloseable {
     /** Number of entries that compaction keeps. */
     int KEPT_ENTRIES = 100_000;
 

@@ -3,6 +3,7 @@ package io.raftkit.bench.compare;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,6 +36,13 @@ class JmhRunTest {
             })
     void threadsAreAcceptedElsewhere(String line) {
         assertThatCode(() -> check(line)).doesNotThrowAnyException();
+    }
+
+    @Test
+    void unknownParameterIsRefusedWithTheKnownOnes() {
+        assertThatThrownBy(() -> check("ClusterBenchmark -p ports=memory"))
+                .isInstanceOf(UsageException.class)
+                .hasMessageContainingAll("no parameter ports", "log", "snapshots", "transport");
     }
 
     private static void check(String line) throws CommandLineOptionException {

@@ -26,7 +26,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.openjdk.jmh.runner.options.CommandLineOptions;
 
 class ReportTest {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -160,7 +159,7 @@ class ReportTest {
     @Test
     void reportCommandReadsResultsOfTheReleasedVersion(@TempDir Path directory) throws IOException {
         Path results = Files.writeString(directory.resolve("results.json"), RELEASED_RESULTS);
-        Parser.of(new ReportCommand()).execute("--in", results.toString(), "--dir", directory.toString());
+        Parser.of(new ReportCommand()).execute("--in", results.toString());
         assertThat(directory.resolve("results.html")).content().contains("40,428", "RaftKit 0.1.0", "fdatasync");
     }
 
@@ -244,14 +243,6 @@ class ReportTest {
         assertThat(RaftKitWithAdapters.combinations(
                         Map.of(AdapterKind.STATE, List.of("memory", "b.S"), AdapterKind.LOG, List.of("a.L", "mapdb"))))
                 .containsExactly("raftkit-log=a.L", "raftkit-log=a.L+state=b.S", "raftkit", "raftkit-state=b.S");
-    }
-
-    @Test
-    void formerParameterPortsSelectsAdapters() throws Exception {
-        assertThat(JmhRun.runs(new CommandLineOptions("Cluster", "-p", "ports=memory,netty-tls-mapdb")))
-                .map(run -> run.getParameter("log").get() + " "
-                        + run.getParameter("transport").get())
-                .containsExactly("[memory] [memory]", "[mapdb] [netty-tls]");
     }
 
     private static Report report(List<Measurement> measurements) {

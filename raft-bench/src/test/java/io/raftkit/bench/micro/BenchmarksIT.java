@@ -165,7 +165,7 @@ class BenchmarksIT {
         int concurrent = 16;
         int more = 100;
         long applied = RepeatedMeasurement.until(count -> true, () -> {
-            try (LocalCluster cluster = LocalCluster.start(3, directory, Adapters.inMemory())) {
+            try (LocalCluster cluster = LocalCluster.start(3, directory, inMemory())) {
                 RaftNode leader = cluster.leader();
                 Client client = Client.of(number -> leader.propose(Samples.command()));
                 LoadGenerator.ClosedLoop loop =
@@ -242,7 +242,7 @@ class BenchmarksIT {
 
     @Test
     void restartBenchmarkWritesTheMissingCommandsThroughTheNextLeader() throws Exception {
-        try (LocalCluster cluster = LocalCluster.start(3, directory, Adapters.inMemory())) {
+        try (LocalCluster cluster = LocalCluster.start(3, directory, inMemory())) {
             RaftNode first = cluster.leader();
             cluster.ask(leader -> leader.propose(Samples.command()));
             long term = first.status().term();
@@ -271,5 +271,9 @@ class BenchmarksIT {
         cores.propose(List.of(proposal, proposal, proposal));
         cores.propose(List.of(proposal));
         assertThat(cores.commitIndex()).isEqualTo(before + 4);
+    }
+
+    private static Adapters inMemory() {
+        return Adapters.named("memory", "memory", "memory", "counter");
     }
 }

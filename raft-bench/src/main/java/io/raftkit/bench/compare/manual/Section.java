@@ -98,7 +98,6 @@ public record Section(String name, String command, String brief, List<String> co
                     "raftkit",
                     "--groups 0,1 --idle-groups 1000 --outstanding 1024 --warmup 50s --window 10s"),
             extra("long", "raftkit", "--outstanding 1024 --keys 1000 --heap 512m --warmup 20s --window 60s"),
-            once("join", "join 2048 3", "join 32 1"),
             turns("propose", "raftkit-server", SERVED + "--processes --outstanding 64,1024 --warmup 60s"),
             turns("client", "raftkit-json", SERVED + "--clients 1 --outstanding 64,1024 --warmup 80s"),
             turns(

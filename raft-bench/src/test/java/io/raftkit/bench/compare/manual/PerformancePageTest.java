@@ -233,7 +233,7 @@ class PerformancePageTest {
         for (Section section : Section.EXTRA) {
             trial.measure(section.briefly(), this::run, LIMITS);
         }
-        String names = "million,processes,sessions,crowd,neighbours,long,join,propose,client,clients,etcd,latency";
+        String names = "million,processes,sessions,crowd,neighbours,long,propose,client,clients,etcd,latency";
         assertThat(Parser.of(Main.class)
                         .execute("performance", "--brief", "--sections", names, "--out", root.toString()))
                 .isZero();
