@@ -26,7 +26,7 @@ jobs:
       - run: apt-get update -qq && apt-get install -y -qq git curl unzip openssl procps
       - uses: actions/checkout@v4
         with:
-          fetch-depth: 0 # releases are built from the history
+          fetch-depth: 0 # the last release is built from the history
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
@@ -42,9 +42,7 @@ jobs:
         if: matrix.stage == 'releases'
         with:
           path: target/releases
-          # The tests rename classes in these builds. The stage adds the releases that an older cache lacks.
-          key: releases-${{ hashFiles('.ci/stages/releases', 'raft-system-tests/released/renamed.txt') }}-${{ hashFiles('docs/operations/UPGRADING.md') }}
-          restore-keys: releases-${{ hashFiles('.ci/stages/releases', 'raft-system-tests/released/renamed.txt') }}-
+          key: releases-${{ hashFiles('.ci/stages/releases', 'docs/operations/UPGRADING.md') }}
       - run: git config --global --add safe.directory "$PWD"
       - run: .ci/run ${{ matrix.stage }}
 

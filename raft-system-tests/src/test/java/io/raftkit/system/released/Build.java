@@ -1,6 +1,5 @@
 package io.raftkit.system.released;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -20,7 +19,6 @@ record Build(Path root) {
         return inPom(MODULE).toList();
     }
 
-    /** The version in the POM, which is {@code 0.1.0-SNAPSHOT} for all releases up to 0.3.0. */
     String version() {
         return inPom(VERSION).findFirst().orElseThrow();
     }
@@ -36,12 +34,6 @@ record Build(Path root) {
     /** The examples with all their libraries. */
     Path runnableJar() {
         return target("raft-examples").resolve("raft-examples.jar");
-    }
-
-    /** What the tests of a module depend on. The profile {@code releases} lists it. */
-    List<Path> testDependencies(String module) throws IOException {
-        String listed = Files.readString(target(module).resolve("test-dependencies.txt"));
-        return Stream.of(listed.split(File.pathSeparator, -1)).map(Path::of).toList();
     }
 
     private Stream<String> inPom(Pattern pattern) {

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** A process of the key-value example of any version. It uses only flags and routes that 0.1.0 had. */
+/** A process of the key-value example, of this build or of the last release. */
 public final class ExampleServer implements AutoCloseable {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
@@ -86,13 +86,6 @@ public final class ExampleServer implements AutoCloseable {
             return member.send("GET", "/", "")
                     .map(answer -> answer.body().lines().toList());
         });
-    }
-
-    /** Waits until the server has ended by itself, and returns what it has printed. */
-    String awaitRefusal() throws IOException {
-        Eventually.holds("the end of server " + member.id(), () -> !process.isAlive());
-        assertThat(process.exitValue()).isNotZero();
-        return new String(Files.readAllBytes(output), UTF_8);
     }
 
     /** Stops the server as {@code kill} does. */

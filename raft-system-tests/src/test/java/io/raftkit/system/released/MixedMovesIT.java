@@ -43,7 +43,7 @@ class MixedMovesIT {
     @ParameterizedTest(name = "the source runs the release: {0}")
     @ValueSource(booleans = {true, false})
     void sourceDeletesItsReplicasIfAllOtherHostsRunAnotherVersion(boolean isSourceReleased) throws IOException {
-        Build release = new Release("0.8.0").build();
+        Build release = Release.last().build();
         for (String id : IDS) {
             start(id, id.equals("n1") == isSourceReleased ? release : Build.CURRENT);
         }

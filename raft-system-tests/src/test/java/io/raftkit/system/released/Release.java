@@ -22,7 +22,13 @@ public record Release(String version) {
         return all;
     }
 
-    /** The build of this release from the repository's history. */
+    /** The only release whose programs and processes must work with this build. */
+    static Release last() throws IOException {
+        List<Release> all = all();
+        return all.get(all.size() - 1);
+    }
+
+    /** The build of this release from the repository's history. The stage {@code releases} builds only the last. */
     Build build() {
         Path root = Build.CURRENT.root().resolve("target/releases").resolve(version);
         assertThat(root).as("run .ci/run releases, which builds " + version).isDirectory();

@@ -13,15 +13,14 @@ import japicmp.output.stdout.StdoutOutputGenerator;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.api.Test;
 
 /** Compares the jars with those of each release by the rules of the language, of which the listing knows only two. */
 @Tag("releases")
 class ReleasedApiIT {
-    @ParameterizedTest
-    @MethodSource("io.raftkit.system.released.Release#all")
-    void programsOfAReleaseStillLinkAndCompile(Release release) {
+    @Test
+    void programsOfTheLastReleaseStillLinkAndCompile() throws java.io.IOException {
+        Release release = Release.last();
         Options options = Options.newDefault();
         options.setIgnoreMissingClasses(true); // those of libraries
         options.setOutputOnlyModifications(true);
@@ -31,8 +30,6 @@ class ReleasedApiIT {
                     .compare(archive(release.build(), module), archive(Build.CURRENT, module)));
         }
         api.removeIf(type -> type.getOldClass().isEmpty() || !Boundaries.isApi(type.getFullyQualifiedName()));
-        // Public in the class files of 0.3.0, but nested in an interface that no program could name.
-        api.removeIf(type -> type.getFullyQualifiedName().equals("io.raftkit.client.Served$Lone"));
         assertThat(api.size()).as("compared types").isGreaterThan(100);
 
         new OutputFilter(options).filter(api); // drops the members that users cannot call

@@ -17,8 +17,7 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Runs the same random workloads on the last release and on this build, in virtual time, and prints those that have
- * become worse. {@code -Draftkit.release=VERSION} takes another release, from 0.7.0 on. {@code -Draftkit.workloads=N}
- * sets the number of seeds, and {@code -Draftkit.from=S} the first one.
+ * become worse. {@code -Draftkit.workloads=N} sets the number of seeds, and {@code -Draftkit.from=S} the first one.
  */
 @Tag("releases")
 class ReleasedWorkloadsIT {
@@ -27,9 +26,7 @@ class ReleasedWorkloadsIT {
     @Test
     @Timeout(value = 365, unit = TimeUnit.DAYS) // the number of seeds may be large, and each has a limit
     void workloadsThatTheReleaseServesStillSucceed() throws IOException, URISyntaxException {
-        List<Release> all = Release.all();
-        Release release = new Release(
-                System.getProperty("raftkit.release", all.get(all.size() - 1).version()));
+        Release release = Release.last();
         long from = Long.getLong("raftkit.from", 0);
         int seeds = Integer.getInteger("raftkit.workloads", SEEDS);
         List<String> regressions = new ArrayList<>();
@@ -48,12 +45,10 @@ class ReleasedWorkloadsIT {
                                 "Worse than %s. Slower loads: %s%n%s%n%n",
                                 release, comparison.slowerLoads(), comparison);
                     }
-                } else if (restoresRefusals(release, comparison)) {
-                    System.out.printf("Refuses commands, as 0.7.0 does:%n%s%n%n", comparison);
                 } else if (Comparison.isChance(onRelease, onBuild)) {
                     System.out.printf("Fails, as %s does with other timings:%n%s%n%n", release, comparison);
                 } else {
-                    regressions.add(comparison + "\nReplay: " + replay(release, seed));
+                    regressions.add(comparison + "\nReplay: " + replay(seed));
                 }
             }
         }
@@ -65,23 +60,8 @@ class ReleasedWorkloadsIT {
         }
     }
 
-    /**
-     * In 0.8.0, a follower queued for up to 10 s what the leader's state machine had no room for. That served some
-     * peaks, but cost locks in others. The leader now refuses such commands again.
-     */
-    private static boolean restoresRefusals(Release release, Comparison comparison)
-            throws IOException, URISyntaxException {
-        if (!release.version().equals("0.8.0")) {
-            return false;
-        }
-        try (Library older = new Library(new Release("0.7.0").build().jar("raft-core"))) {
-            return comparison.onlyRestoresRefusalsOf(
-                    older.workload(comparison.seed()).apply(0));
-        }
-    }
-
-    private static String replay(Release release, long seed) {
+    private static String replay(long seed) {
         return ".ci/run releases -Dit.test=ReleasedWorkloadsIT -Dfailsafe.failIfNoSpecifiedTests=false"
-                + " -Draftkit.release=" + release + " -Draftkit.workloads=1 -Draftkit.from=" + seed;
+                + " -Draftkit.workloads=1 -Draftkit.from=" + seed;
     }
 }

@@ -1,4 +1,4 @@
-/** Holds this build against the releases: their API, their tests, and their servers. See {@code docs/internals/RELEASING.md}. */
+/** Holds this build against the last release. See {@code docs/internals/RELEASING.md}. */
 @NullMarked
 package io.raftkit.system.released;
 

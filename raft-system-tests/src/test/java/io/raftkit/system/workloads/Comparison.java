@@ -36,13 +36,6 @@ public record Comparison(long seed, Outcome release, Outcome build) {
         return isBinding() && !build.isFlawless();
     }
 
-    /** Whether the only flaws of this build are refusals, for reasons that occur in an older release's outcome too. */
-    public boolean onlyRestoresRefusalsOf(Outcome older) {
-        return build.lostLocks() == 0
-                && build.failures().stream().allMatch(failure -> failure.startsWith("OverloadedException"))
-                && older.failures().containsAll(build.failures());
-    }
-
     /** Whether a load has become slower, or this build has lost a lock and the release has lost none. */
     public boolean isWorse() {
         return !slowerLoads().isEmpty() || (release.lostLocks() == 0 && build.lostLocks() > 0);

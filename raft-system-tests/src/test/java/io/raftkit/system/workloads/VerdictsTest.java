@@ -65,17 +65,6 @@ class VerdictsTest {
     }
 
     @Test
-    void onlyRefusalsOfTheOlderReleaseCountAsRestored() {
-        Outcome refusing = failingWith("OverloadedException: a");
-        Outcome timedOut = failingWith("OutcomeUnknownException: a");
-
-        assertThat(restores(refusing, refusing)).isTrue();
-        assertThat(restores(refusing, failingWith("OverloadedException: b"))).isFalse();
-        assertThat(restores(new Outcome(refusing.loads(), 1), refusing)).isFalse();
-        assertThat(restores(timedOut, timedOut)).isFalse();
-    }
-
-    @Test
     void aRegressionIsChanceOnlyIfTheReleaseFailsAboutAsOften() {
         assertThat(Comparison.isChance(failingInTimings(3), failingInTimings(7)))
                 .isTrue();
@@ -105,16 +94,8 @@ class VerdictsTest {
         return Twins.differences(calls, ofTwin, SYNCS_OF_4_MS);
     }
 
-    private static boolean restores(Outcome build, Outcome older) {
-        return new Comparison(0, outcome(0, 10), build).onlyRestoresRefusalsOf(older);
-    }
-
     private static IntFunction<Outcome> failingInTimings(int count) {
         return timing -> outcome(0, timing < count ? REFUSED : 10);
-    }
-
-    private static Outcome failingWith(String failure) {
-        return new Outcome(Map.of("load", new Calls(List.of(new Call(0, 0, failure)))), 0);
     }
 
     private static Outcome outcome(int lostLocks, int... millis) {
