@@ -1,64 +1,75 @@
 package io.raftkit.system.released;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The contents of {@code released/api.txt}.
- *
- * @param since for each signature, the first version that had it in this form
+ * The contents of {@code released/api.txt}: the API of the last release, and that of this build. As in a diff, a line
+ * begins with {@code -} if only the release has it, and with {@code +} if only this build has it.
  */
-record ApiListing(SortedMap<Signature, String> since) {
+record ApiListing(Release release, Set<Signature> released, Set<Signature> current) {
+    private static final String HEADING = "release ";
+
     static ApiListing parse(String text) {
-        SortedMap<Signature, String> since = new TreeMap<>();
+        List<String> lines = text.lines().toList();
+        Set<Signature> released = new HashSet<>();
+        Set<Signature> current = new HashSet<>();
         String type = "";
-        for (String line : text.lines().toList()) {
-            if (line.startsWith(" ")) {
-                String[] parts = line.strip().split(" ", 2);
-                since.put(new Signature(type, parts[1]), parts[0]);
-            } else {
+        for (String line : lines.subList(1, lines.size())) {
+            if (line.charAt(1) != ' ') {
                 type = line;
+                continue;
+            }
+            Signature signature = new Signature(type, line.substring(2));
+            if (!line.startsWith("+")) {
+                released.add(signature);
+            }
+            if (!line.startsWith("-")) {
+                current.add(signature);
             }
         }
-        return new ApiListing(since);
+        return new ApiListing(new Release(lines.get(0).substring(HEADING.length())), released, current);
     }
 
-    /** The differences from {@code actual} that can break a program of one of these versions. */
-    List<String> breaks(Set<Signature> actual, List<String> releases) {
-        List<Signature> released = since.keySet().stream()
-                .filter(signature -> releases.contains(since.get(signature)))
+    /** The listing of {@code actual}. If {@code last} is a new release, its API is the one that was current. */
+    ApiListing updated(Release last, Set<Signature> actual) {
+        return new ApiListing(last, last.equals(release) ? released : current, actual);
+    }
+
+    /** The {@linkplain Changelog#nameOf names} of what is removed or changed, and of the new abstract methods. */
+    List<String> breaks() {
+        Set<String> releasedTypes = typesOf(released);
+        Set<String> remaining = typesOf(current);
+        Stream<Signature> removed = released.stream().filter(signature -> !current.contains(signature));
+        Stream<Signature> demanded = current.stream()
+                .filter(signature -> signature.isAbstractMethod() && !released.contains(signature))
+                .filter(signature -> releasedTypes.contains(signature.type()));
+        return Stream.concat(removed, demanded)
+                .map(signature -> Changelog.nameOf(signature.type(), signature.member(), remaining))
                 .toList();
-        Set<String> types = released.stream().map(Signature::type).collect(Collectors.toSet());
-        Stream<String> removed = released.stream()
-                .filter(signature -> !actual.contains(signature))
-                .map(signature -> "removed or changed, in the API since " + since.get(signature) + ": " + signature);
-        Stream<String> demanded = actual.stream()
-                .filter(signature -> signature.isAbstractMethod() && !since.containsKey(signature))
-                .filter(signature -> types.contains(signature.type()))
-                .map(signature -> "new, and without a default: " + signature);
-        return Stream.concat(removed, demanded).toList();
     }
 
-    /** The listing of {@code actual}, whose new signatures are those of {@code version}. */
-    ApiListing updated(Set<Signature> actual, String version) {
-        SortedMap<Signature, String> updated = new TreeMap<>();
-        actual.forEach(signature -> updated.put(signature, since.getOrDefault(signature, version)));
-        return new ApiListing(updated);
+    private static Set<String> typesOf(Set<Signature> signatures) {
+        return signatures.stream().map(Signature::type).collect(Collectors.toSet());
     }
 
     String text() {
-        StringBuilder text = new StringBuilder();
+        SortedSet<Signature> all = new TreeSet<>(released);
+        all.addAll(current);
+        StringBuilder text = new StringBuilder(HEADING + release + "\n");
         String type = "";
-        for (Signature signature : since.keySet()) {
+        for (Signature signature : all) {
             if (!signature.type().equals(type)) {
                 type = signature.type();
                 text.append(type).append('\n');
             }
-            text.append("  %s %s\n".formatted(since.get(signature), signature.text()));
+            String mark = !current.contains(signature) ? "- " : !released.contains(signature) ? "+ " : "  ";
+            text.append(mark).append(signature.text()).append('\n');
         }
         return text.toString();
     }

@@ -9,53 +9,94 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** The API is listed in a file, so that each addition shows in a diff, and no released line is lost. */
+/** The API is listed in a file, so that each change shows in a diff, and the changelog names each removal. */
 class ApiListingTest {
     private static final Path FILE = Path.of("released/api.txt");
 
-    private static final ApiListing PORT = ApiListing.parse("""
-            a.Port
-              0.1.0 abstract void send()
-              0.2.0 default void flush()
-            """);
-
-    private static final Signature SEND = new Signature("a.Port", "abstract void send()");
+    private static final String PORT = """
+        release 1.0.0
+        a.Port
+          interface Port
+        + abstract void stop()
+        - default <T> List<T> drain(Class<T>) throws IOException
+          default void flush()
+        + default void pause()
+        - static final int LIMIT
+        a.Port$Context
+          final class Port$Context
+        - Port$Context(int)
+        a.Queue
+        + interface Queue
+        + abstract void clear()
+        a.Traffic
+        - final class Traffic
+        - long bytes()
+        a.Traffic$Kind
+        - final class Traffic$Kind
+        """;
 
     @Test
-    void apiIsTheListedOneAndKeepsEveryReleasedSignature() throws IOException {
+    void apiIsTheListedOneAndTheChangelogNamesWhatBreaksTheLastRelease() throws IOException {
         ApiListing listed = ApiListing.parse(Files.readString(FILE));
-        Set<Signature> actual = Signatures.of(Build.CURRENT);
-        List<String> releases = Release.all().stream().map(Release::version).toList();
+        ApiListing actual = listed.updated(Release.last(), Signatures.of(Build.CURRENT));
 
-        assertThat(listed.breaks(actual, releases))
-                .as("deprecate, do not remove. If a change is compatible, edit %s and run .ci/run releases", FILE)
+        assertThat(Changelog.read().lacks(actual.breaks()))
+                .as("%s. If a change is compatible, edit its line in %s", Changelog.ADVICE, FILE)
                 .isEmpty();
         if (Boolean.getBoolean("raftkit.rewrite")) {
-            listed = listed.updated(actual, Build.CURRENT.version().replace("-SNAPSHOT", ""));
-            Files.writeString(FILE, listed.text());
+            Files.writeString(FILE, actual.text());
         }
-        Set<Signature> known = listed.since().keySet();
-        assertThat(actual.stream().filter(signature -> !known.contains(signature)))
-                .as("new API. If users need it, list it with -Dtest=ApiListingTest -Draftkit.rewrite=true")
-                .isEmpty();
-        assertThat(known.stream().filter(signature -> !actual.contains(signature)))
-                .as("unreleased API that is gone. Run -Dtest=ApiListingTest -Draftkit.rewrite=true")
-                .isEmpty();
+        assertThat(FILE)
+                .as("the API. If users need its changes, list them with -Dtest=ApiListingTest -Draftkit.rewrite=true")
+                .hasContent(actual.text());
     }
 
     @Test
-    void methodMayBeRemovedOnlyBeforeItsRelease() {
-        assertThat(PORT.breaks(Set.of(SEND), List.of("0.1.0"))).isEmpty();
-        assertThat(PORT.breaks(Set.of(SEND), List.of("0.1.0", "0.2.0")))
-                .containsExactly("removed or changed, in the API since 0.2.0: a.Port: default void flush()");
+    void removalsAndNewAbstractMethodsOfReleasedTypesNeedTheChangelog() {
+        assertThat(lackingIn("## 1.1.0\n"))
+                .containsExactly("Port.LIMIT", "Port.drain", "Port.stop", "Traffic", "new Port.Context");
     }
 
     @Test
-    void onlyNewTypesMayHaveNewAbstractMethods() {
-        Set<Signature> actual = Set.of(
-                SEND, new Signature("a.Port", "abstract void stop()"), new Signature("a.New", "abstract void stop()"));
+    void changesThatTheNewestSectionNamesAreAllowed() {
+        assertThat(lackingIn("""
+            ## 1.1.0
+            - `Port.LIMIT`, `Port.drain(Class)`, `a.Traffic` and `new
+              Port.Context(int)` are gone.
+            ### Adapters
+            - Implement `Port.stop()`.
+            """)).isEmpty();
+    }
 
-        assertThat(PORT.breaks(actual, List.of("0.1.0")))
-                .containsExactly("new, and without a default: a.Port: abstract void stop()");
+    @Test
+    void similarNamesProseAndOlderSectionsAllowNothing() {
+        assertThat(lackingIn("""
+            `Port.LIMIT`
+            ## 1.1.0
+            - `Port`, `drain`, `Port.drainAll`, `OtherPort.stop`, `Port.Context`, `Traffic.bytes`,
+              `count(Traffic)` and Port.stop.
+            ## 1.0.0
+            - `Port.drain`, `Traffic`
+            """)).isEqualTo(lackingIn("## 1.1.0\n"));
+    }
+
+    @Test
+    void rewrittenListingRemembersWhatWasRemoved() {
+        ApiListing listed = ApiListing.parse(PORT);
+
+        assertThat(listed.updated(listed.release(), listed.current()).text()).isEqualTo(PORT);
+    }
+
+    @Test
+    void additionMayBeRemovedOnlyBeforeItsRelease() {
+        ApiListing listed = ApiListing.parse("release 1.0.0\na.Port\n  interface Port\n+ default void pause()\n");
+        Set<Signature> withoutPause = listed.released();
+
+        assertThat(listed.updated(new Release("1.0.0"), withoutPause).breaks()).isEmpty();
+        assertThat(listed.updated(new Release("1.1.0"), withoutPause).breaks()).containsExactly("Port.pause");
+    }
+
+    private static List<String> lackingIn(String changelog) {
+        return Changelog.parse(changelog).lacks(ApiListing.parse(PORT).breaks());
     }
 }

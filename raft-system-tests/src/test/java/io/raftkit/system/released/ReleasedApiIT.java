@@ -2,45 +2,28 @@ package io.raftkit.system.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkit.system.structure.Boundaries;
-import japicmp.cmp.JApiCmpArchive;
-import japicmp.cmp.JarArchiveComparator;
-import japicmp.cmp.JarArchiveComparatorOptions;
-import japicmp.config.Options;
-import japicmp.model.JApiClass;
-import japicmp.output.OutputFilter;
-import japicmp.output.stdout.StdoutOutputGenerator;
-import java.util.ArrayList;
+import java.io.IOException;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Compares the jars with those of each release by the rules of the language, of which the listing knows only two. */
 @Tag("releases")
 class ReleasedApiIT {
     @Test
-    void programsOfTheLastReleaseStillLinkAndCompile() throws java.io.IOException {
-        Release release = Release.last();
-        Options options = Options.newDefault();
-        options.setIgnoreMissingClasses(true); // those of libraries
-        options.setOutputOnlyModifications(true);
-        List<JApiClass> api = new ArrayList<>();
-        for (String module : release.build().modules()) {
-            api.addAll(new JarArchiveComparator(JarArchiveComparatorOptions.of(options))
-                    .compare(archive(release.build(), module), archive(Build.CURRENT, module)));
-        }
-        api.removeIf(type -> type.getOldClass().isEmpty() || !Boundaries.isApi(type.getFullyQualifiedName()));
-        assertThat(api.size()).as("compared types").isGreaterThan(100);
+    void programsOfTheLastReleaseLinkAndCompileUnlessTheChangelogSaysOtherwise() throws IOException {
+        Build release = Release.last().build();
+        List<JarComparison> modules = release.modules().stream()
+                .map(module -> new JarComparison(release.jar(module), Build.CURRENT.jar(module)))
+                .toList();
+        List<String> breaks =
+                modules.stream().flatMap(module -> module.breaks().stream()).toList();
 
-        new OutputFilter(options).filter(api); // drops the members that users cannot call
-        api.removeIf(type -> type.isBinaryCompatible() && type.isSourceCompatible());
-
-        assertThat(api.stream().map(JApiClass::getFullyQualifiedName).toList())
-                .as(() -> new StdoutOutputGenerator(options, api).generate())
+        assertThat(modules.stream().mapToInt(JarComparison::comparedTypes).sum())
+                .as("compared types")
+                .isGreaterThan(100);
+        assertThat(Changelog.read().lacks(breaks))
+                .as(() -> modules.stream().map(JarComparison::report).collect(Collectors.joining()) + Changelog.ADVICE)
                 .isEmpty();
-    }
-
-    private static JApiCmpArchive archive(Build build, String module) {
-        return new JApiCmpArchive(build.jar(module).toFile(), build.version());
     }
 }

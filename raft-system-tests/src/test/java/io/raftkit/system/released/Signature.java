@@ -12,6 +12,12 @@ record Signature(String type, String text) implements Comparable<Signature> {
         return isMember() && text.contains("abstract ");
     }
 
+    /** The name of the method or field, {@code new} for a constructor, and empty for the type's declaration. */
+    String member() {
+        String name = isMember() ? text.replaceFirst("\\(.*", "").replaceFirst(".* ", "") : "";
+        return type.endsWith("." + name) && text.contains("(") ? "new" : name;
+    }
+
     private boolean isMember() {
         return !text.contains("class ") && !text.contains("interface ");
     }
@@ -19,10 +25,5 @@ record Signature(String type, String text) implements Comparable<Signature> {
     @Override
     public int compareTo(Signature other) {
         return ORDER.compare(this, other);
-    }
-
-    @Override
-    public String toString() {
-        return type + ": " + text;
     }
 }
