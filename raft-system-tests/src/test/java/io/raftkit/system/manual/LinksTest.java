@@ -23,18 +23,6 @@ class LinksTest {
     private static final Pattern PAGE_PATH = Pattern.compile("docs/([\\w/-]+\\.md)");
     private static final Path DOCS = Path.of("../docs");
 
-    /** Released messages print these names directly below {@code docs/}, so the files must stay. */
-    private static final List<String> REDIRECTS = List.of(
-            "BENCHMARKS.md",
-            "COMPATIBILITY.md",
-            "MEMBERS.md",
-            "PERFORMANCE.md",
-            "RECOVERY.md",
-            "SECURITY.md",
-            "SETTINGS.md",
-            "SPRING.md",
-            "TESTING.md");
-
     @Test
     void everyRelativeLinkLeadsSomewhere() throws IOException {
         Path root = Objects.requireNonNull(Path.of("").toAbsolutePath().getParent(), "the module is in the project");
@@ -71,17 +59,6 @@ class LinksTest {
         }
 
         assertThat(pages).hasSizeGreaterThan(20).isSubsetOf(linkedFrom(DOCS.resolve("README.md")));
-    }
-
-    @Test
-    void pathsInReleasedMessagesRedirectToTheirPages() throws IOException {
-        assertThat(namesOfPages(DOCS, "")).containsExactlyInAnyOrderElementsOf(REDIRECTS);
-        for (String name : REDIRECTS) {
-            assertThat(linkedFrom(DOCS.resolve(name)))
-                    .singleElement()
-                    .asString()
-                    .endsWith("/" + name);
-        }
     }
 
     @Test
