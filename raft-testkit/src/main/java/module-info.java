@@ -9,7 +9,6 @@ module io.raftkit.testkit {
     exports io.raftkit.testkit.contract;
     exports io.raftkit.testkit.files;
     exports io.raftkit.testkit.history;
-    exports io.raftkit.testkit.script;
     exports io.raftkit.testkit.simulation;
     exports io.raftkit.testkit.upgrade;
 

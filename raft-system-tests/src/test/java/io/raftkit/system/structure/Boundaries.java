@@ -27,7 +27,6 @@ public final class Boundaries {
             "io.raftkit.testkit.contract",
             "io.raftkit.testkit.files",
             "io.raftkit.testkit.history",
-            "io.raftkit.testkit.script",
             "io.raftkit.testkit.simulation",
             "io.raftkit.testkit.upgrade",
             "io.raftkit.transport.netty",
@@ -60,7 +59,7 @@ public final class Boundaries {
     /**
      * All internal types of other modules that a module uses, below the root package; {@code *} is a package. Adapters
      * name libraries whose version does not fit. The client shares frames and security with the transport, and its port
-     * checks session requests. Server and command line share backups and the data directory. Testkit and benchmarks
+     * checks session requests. Server and command line share backups and the data directory. Benchmarks
      * step the algorithm without a node. The starter leaves a bean alone that another node has. Locks ask
      * whether there is a leader, and maps have their values checked for renamed fields. The transport compares cluster
      * ids as the node does.
@@ -151,15 +150,6 @@ public final class Boundaries {
                             "runtime.request.LendingLoop",
                             "runtime.TypedCommand",
                             "consensus.CommandStamp",
-                            "consensus.CoreSettings",
-                            "consensus.Effect",
-                            "consensus.HostHeartbeats",
-                            "consensus.Input",
-                            "consensus.MemberPolicy",
-                            "consensus.Quorum",
-                            "consensus.RaftCore",
-                            "consensus.ReadLease",
-                            "consensus.RecoveredState",
                             "session.LostResults",
                             "session.SessionRequest")),
             Map.entry(

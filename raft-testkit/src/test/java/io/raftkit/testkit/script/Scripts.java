@@ -24,7 +24,7 @@ import org.opentest4j.AssertionFailedError;
  * <p>With {@code -Draftkit.rewrite=true}, the actual output replaces the expected one. Review the difference before you
  * commit it.
  */
-public final class Scripts {
+final class Scripts {
     private static final String REWRITE = "raftkit.rewrite";
     private static final String CHAPTER = "\n## ";
 
@@ -35,7 +35,7 @@ public final class Scripts {
      *
      * @throws IllegalArgumentException if there are none
      */
-    public static Stream<DynamicTest> in(Path directory) {
+    static Stream<DynamicTest> in(Path directory) {
         return scripts(directory).stream().map(script -> {
             Path file = directory.resolve(script);
             return DynamicTest.dynamicTest(script.toString(), file.toUri(), () -> run(file));
@@ -66,7 +66,7 @@ public final class Scripts {
      * Checks that {@code README.md} in {@code directory} lists all scripts with their titles. The part of the file from
      * its first chapter on is generated.
      */
-    public static void checkReadme(Path directory) throws IOException {
+    static void checkReadme(Path directory) throws IOException {
         Path file = directory.resolve("README.md");
         String expected = Files.readString(file);
         String introduction = (expected + CHAPTER).substring(0, (expected + CHAPTER).indexOf(CHAPTER) + 1);
