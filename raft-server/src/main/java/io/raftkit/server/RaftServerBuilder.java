@@ -327,8 +327,8 @@ public final class RaftServerBuilder {
 
     /**
      * Calls {@link #set} for each variable of the environment that begins with {@code RAFTKIT_}, such as {@code
-     * RAFTKIT_ELECTION_TIMEOUT}. Unknown names are only logged, because Kubernetes sets some for each service. Empty
-     * variables, and those of the command line {@code raftkit}, are ignored.
+     * RAFTKIT_ELECTION_TIMEOUT}. Unknown names are only logged, because Kubernetes sets some for each service, but the
+     * name of a removed setting is refused. Empty variables, and those of the command line {@code raftkit}, are ignored.
      */
     public RaftServerBuilder environment() {
         TextSources.readEnvironment(given, System.getenv());

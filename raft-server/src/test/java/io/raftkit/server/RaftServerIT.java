@@ -443,15 +443,14 @@ class RaftServerIT {
 
     @Test
     void statusNamesTheVersionTheClusterAndItsLevels() {
-        RaftServer server =
-                start(counter().inMemory().http(":0").set("newestFeatures", "1").set("applicationVersion", "7"));
+        RaftServer server = start(counter().inMemory().http(":0").set("applicationVersion", "7"));
         assertThat(add(server)).isOne();
 
         assertThat(send(server, "GET", "/status").join().replace('"', '\''))
                 .contains(
                         "'version':'" + RaftKitVersion.current(),
                         "'clusterId':'" + server.node().status().configuration().clusterId(),
-                        "'featureLevel':1,'applicationVersion':7",
-                        "'supportedFeatureLevel':1,'supportedApplicationVersion':7");
+                        "'featureLevel':3,'applicationVersion':7",
+                        "'supportedFeatureLevel':3,'supportedApplicationVersion':7");
     }
 }

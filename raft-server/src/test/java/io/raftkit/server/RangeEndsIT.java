@@ -38,17 +38,19 @@ class RangeEndsIT {
 
     /** The upper ends that are not the highest value of their type, and the times that decide when a leader exists. */
     private static final String HIGHEST = """
-            electionTimeout=1s heartbeatInterval=333ms linger=10ms checkpointTimeout=3m newestFeatures=3
-            replaceAfter=876000h removeAfter=876000h maxClockDrift=0.999999 snapshotGrowth=99999999999999999999
-            maxFrameBytes=1GiB newestVersion=2 connectTimeout=24h handshakeTimeout=24h idleTimeout=24h
-            minReconnectDelay=50ms maxReconnectDelay=24h segmentBytes=256KiB""";
+        electionTimeout=1s heartbeatInterval=333ms linger=10ms checkpointTimeout=3m newestFeatures=3
+        replaceAfter=876000h removeAfter=876000h maxClockDrift=0.999999 snapshotGrowth=99999999999999999999
+        maxFrameBytes=1GiB connectTimeout=24h handshakeTimeout=24h idleTimeout=24h
+        minReconnectDelay=50ms maxReconnectDelay=24h segmentBytes=256KiB\
+        """;
 
     /** With fewer connections or shorter times, the servers cannot reach each other. */
     private static final String LOWEST = """
-            maxFrameBytes=4KiB maxQueuedBytes=8KiB maxUnprocessedBytes=1 minReconnectDelay=1ms maxReconnectDelay=1ms
-            newestVersion=2 segmentBytes=1KiB keep=1 stopTimeout=0s linger=0s checkpointTimeout=0s maxBatchBytes=64
-            snapshotChunkBytes=64 maxInFlightMessages=1 logTailBytes=0 trailingBytes=0 hostMaxLogBytes=1MiB
-            hostMaxGroups=1 hostMemoryBytes=64KiB hostMaxInFlightBytes=8KiB hostThreads=1 hostMaxThreads=1""";
+        maxFrameBytes=4KiB maxQueuedBytes=8KiB maxUnprocessedBytes=1 minReconnectDelay=1ms maxReconnectDelay=1ms
+        segmentBytes=1KiB keep=1 stopTimeout=0s linger=0s checkpointTimeout=0s maxBatchBytes=64
+        snapshotChunkBytes=64 maxInFlightMessages=1 logTailBytes=0 trailingBytes=0 hostMaxLogBytes=1MiB
+        hostMaxGroups=1 hostMemoryBytes=64KiB hostMaxInFlightBytes=8KiB hostThreads=1 hostMaxThreads=1\
+        """;
 
     private final List<RaftServer> servers = new ArrayList<>();
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each refusal of something that 0.1.0 allowed names the setting that allows it again. */
+/** Who may use HTTP and join. A refusal names the setting that would allow the request. */
 class SecurityTest {
     private static final Member APPLICANT = Member.joining(Endpoint.parse("n2=:2"), Suffrage.LEARNER);
 
@@ -57,24 +57,11 @@ class SecurityTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/members", "/leader", "/snapshot"})
-    void administrationBesideAClientTokenNeedsOpenAdmin(String path) {
+    @ValueSource(strings = {"/members", "/leader", "/snapshot", "/backup"})
+    void administrationBesideAClientTokenNeedsAnAdminTokenAlsoOnLoopback(String path) {
         settings.clientTokenFile(token);
-        assertThat(refusal(":1", path, Map.of())).contains("'openAdmin'");
 
-        settings.set("openAdmin", "true");
-        assertThat(refusal(":1", path, Map.of())).isEmpty();
-    }
-
-    @Test
-    void openAdminOpensNothingElse() {
-        settings.clientTokenFile(token).set("openAdmin", "true");
-
-        assertThat(refusal(":1", "/a=b", Map.of())).contains("needs a token");
-        assertThat(refusal(":1", "/backup", Map.of())).endsWith("'adminTokenFile'\n");
-        assertThat(refusal("0.0.0.0:1", "/leader", Map.of())).endsWith("'adminTokenFile'\n");
-        assertThat(refusal(":1", "/leader", Map.of("origin", "http://a.example")))
-                .contains("web page");
+        assertThat(refusal(":1", path, Map.of())).endsWith("'adminTokenFile'\n");
     }
 
     @ParameterizedTest
@@ -156,22 +143,28 @@ class SecurityTest {
     }
 
     @Test
-    void tokensInCodeProtectHttpAndJoiningUnlessTheyAreSeparate() {
+    void tokensInCodeProtectHttpAndJoining() {
         settings.clientOptions(port -> port.tokens("r".repeat(16), "w".repeat(16), "a".repeat(16)));
         Admission closed = security().admission(id -> false);
-        assertThat(closed.objection(APPLICANT, Bytes.EMPTY).orElseThrow()).contains("'separateTokens'");
+        assertThat(closed.objection(APPLICANT, Bytes.EMPTY)).isPresent();
         assertThat(refusal(":1", "/leader", Map.of("authorization", "Bearer " + "w".repeat(16))))
-                .contains("'separateTokens'");
+                .contains("needs the administrators' token");
         assertThat(closed.objection(APPLICANT, closed.proof(APPLICANT))).isEmpty();
-        assertThat(refusal(":1", "/backup", Map.of())).contains("'separateTokens'");
+        assertThat(refusal(":1", "/backup", Map.of())).contains("needs a token");
         assertThat(refusal(":1", "/backup", Map.of("authorization", "Bearer " + "a".repeat(16))))
                 .isEmpty();
+    }
 
-        settings.set("separateTokens", "true");
+    @Test
+    void tokensInCodeAndInFilesBothCountAndAreNoRisk() throws IOException {
+        settings.adminTokenFile(Files.writeString(Files.createTempFile(token.getParent(), "admin", ""), "f".repeat(16)))
+                .clientOptions(port -> port.tokens("r".repeat(16), "w".repeat(16), "a".repeat(16)));
 
-        assertThat(refusal(":1", "/backup", Map.of())).isEmpty();
-        assertThat(security().admission(id -> false).objection(APPLICANT, Bytes.EMPTY))
-                .isEmpty();
+        for (AccessPolicy.Port port : AccessPolicy.Port.values()) {
+            assertThat(security().policy().roleOf(port, "f".repeat(16))).contains(Role.ADMINISTER);
+            assertThat(security().policy().roleOf(port, "a".repeat(16))).contains(Role.ADMINISTER);
+        }
+        assertThat(security().risks()).isEmpty();
     }
 
     @ParameterizedTest
@@ -188,14 +181,10 @@ class SecurityTest {
     }
 
     @Test
-    void tokenThatLooksLikeACommentNeedsHashInTokens() throws IOException {
+    void refusalOfATokenThatLooksLikeACommentSaysSo() throws IOException {
         settings.clientTokenFile(Files.writeString(token, "#0123456789abcdef\nfedcba9876543210"));
         Map<String, String> headers = Map.of("authorization", "Bearer #0123456789abcdef");
-        assertThat(refusal(":1", "/a=b", headers)).contains("token is wrong", "'hashInTokens'");
-
-        settings.set("hashInTokens", "true");
-
-        assertThat(refusal(":1", "/a=b", headers)).isEmpty();
+        assertThat(refusal(":1", "/a=b", headers)).contains("token is wrong", "# begins a comment");
     }
 
     @Test
@@ -209,14 +198,6 @@ class SecurityTest {
     }
 
     @Test
-    void openAdminOpensNothingBesideAnAdminTokenInCode() {
-        settings.set("openAdmin", "true")
-                .clientOptions(port -> port.tokens("r".repeat(16), "w".repeat(16), "a".repeat(16)));
-
-        assertThat(refusal(":1", "/leader", Map.of())).contains("needs a token");
-    }
-
-    @Test
     void monitorCannotShareTheTokenOfAHigherRole() {
         settings.adminTokenFile(token).set("monitorTokenFile", token.toString());
 
@@ -225,9 +206,6 @@ class SecurityTest {
 
     @Test
     void contradictorySettingsAreRefused() {
-        settings.adminTokenFile(token).set("openAdmin", "true");
-        assertThatThrownBy(this::security).hasMessageContaining("cannot have --open-admin");
-
         settings.set("openJoin", "true").set("announcedOnly", "true");
         assertThatThrownBy(this::security).hasMessageContaining("both --open-join and --announced-only");
     }

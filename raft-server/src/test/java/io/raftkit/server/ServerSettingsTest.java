@@ -98,6 +98,7 @@ class ServerSettingsTest {
         --on-damage=ignore        | expected one of [REFUSE, SET_ASIDE]
         --http=8000               | --http: expected "host:port"
         --linger=1s               | --linger: linger is PT1S but must be
+        --newest-features=2       | remove the setting, and let the cluster's level rise
         --id                      | --id needs a value
         n1                        | expected a flag such as --id, not 'n1'
         """)

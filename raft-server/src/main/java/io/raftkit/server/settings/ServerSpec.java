@@ -36,6 +36,7 @@ public record ServerSpec(
      * @throws BadInputException if a setting is missing, wrong or not safe
      */
     public static ServerSpec of(GivenSettings given, Spelling spelling) {
+        RemovedSettings.refuseSystemProperties();
         ServerPlan plan = Plans.of(given);
         SecuritySpec security = SecuritySpec.of(given, plan.self());
         NetworkSpec network = NetworkSpec.of(given, plan, security.peers());

@@ -50,7 +50,7 @@ public final class TextSources {
         return arguments.contains("--help") || arguments.indexOf("-h") == 0;
     }
 
-    private static String key(String name) {
+    static String key(String name) {
         return name.replaceAll("[-_.]", "").toLowerCase(Locale.ROOT);
     }
 
@@ -60,6 +60,7 @@ public final class TextSources {
     }
 
     private static Setting<?> find(String name, String written) {
+        RemovedSettings.refuse(name, written);
         String key = key(name);
         Setting<?> setting = ALL.get(key);
         if (setting != null) {
@@ -104,7 +105,9 @@ public final class TextSources {
         List<String> unknown = new ArrayList<>();
         new TreeMap<>(variables).forEach((name, value) -> {
             if (name.startsWith(VARIABLES) && !value.isEmpty() && !OF_COMMAND_LINE.contains(name)) {
-                Setting<?> setting = ALL.get(key(name.substring(VARIABLES.length())));
+                String bare = name.substring(VARIABLES.length());
+                RemovedSettings.refuse(bare, name);
+                Setting<?> setting = ALL.get(key(bare));
                 if (setting == null) {
                     unknown.add(name);
                 } else {

@@ -27,15 +27,15 @@ public final class Access {
     public static HttpAuthorizer read(@Nullable Path admin, @Nullable Path client, HostPort http, boolean isOpen) {
         Map<Role, Supplier<List<String>>> files = new EnumMap<>(Role.class);
         if (admin != null) {
-            files.put(Role.ADMINISTER, new TokenFile("adminTokenFile", admin, true)::tokens);
+            files.put(Role.ADMINISTER, new TokenFile("adminTokenFile", admin)::tokens);
         }
         if (client != null) {
-            files.put(Role.WRITE, new TokenFile("clientTokenFile", client, true)::tokens);
+            files.put(Role.WRITE, new TokenFile("clientTokenFile", client)::tokens);
         }
         return new HttpAuthorizer(
                 new AccessPolicy(NodeId.of("1"), files, null),
                 http,
-                new HttpAuthorizer.Options(false, isOpen, false),
+                new HttpAuthorizer.Options(false, isOpen),
                 Spelling.FLAGS);
     }
 }

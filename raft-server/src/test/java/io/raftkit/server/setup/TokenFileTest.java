@@ -26,7 +26,7 @@ class TokenFileTest {
     }
 
     private List<String> afterChangeTo(String content) throws IOException {
-        TokenFile file = new TokenFile("adminTokenFile", write("OLD"), true);
+        TokenFile file = new TokenFile("adminTokenFile", write("OLD"));
         write(content);
         file.reload(Spelling.FLAGS);
         return file.tokens();
@@ -36,7 +36,7 @@ class TokenFileTest {
     void commentsAreNoTokens() throws IOException {
         Path file = write("\uFEFF#rotated-in-december\r\n  # OLD\r\n#OLD\r\n\r\nNEW\t# for the office\r\n");
 
-        assertThat(new TokenFile("adminTokenFile", file, true).tokens()).containsExactly(NEW);
+        assertThat(new TokenFile("adminTokenFile", file).tokens()).containsExactly(NEW);
     }
 
     @ParameterizedTest
@@ -60,7 +60,7 @@ class TokenFileTest {
     @ParameterizedTest
     @ValueSource(strings = {"revoked", "NEW alice", "# no token"})
     void fileThatStaysWithoutATokenRevokes(String content) throws IOException {
-        TokenFile file = new TokenFile("adminTokenFile", write("OLD"), true);
+        TokenFile file = new TokenFile("adminTokenFile", write("OLD"));
         write(content);
 
         for (int i = 0; i <= TokenFile.RELOADS_TO_SETTLE; i++) {
@@ -73,22 +73,21 @@ class TokenFileTest {
 
     @Test
     void serverStartsAfterItsLastTokenWasRevoked() throws IOException {
-        assertThat(new TokenFile("readTokenFile", write("# OLD"), true).tokens())
-                .isEmpty();
+        assertThat(new TokenFile("readTokenFile", write("# OLD")).tokens()).isEmpty();
     }
 
     @Test
     void otherEncodingIsNamed() throws IOException {
         Path file = Files.writeString(directory.resolve("tokens"), OLD, StandardCharsets.UTF_16);
 
-        assertThatThrownBy(() -> new TokenFile("readTokenFile", file, true)).hasMessageContaining("UTF-16");
+        assertThatThrownBy(() -> new TokenFile("readTokenFile", file)).hasMessageContaining("UTF-16");
     }
 
     @Test
-    void startWithOnlyCommentsNamesTheSettingThatReadsThemAsTokens() throws IOException {
+    void fileWhoseOnlyTokenLooksLikeACommentFailsTheStart() throws IOException {
         Path file = write("#OLD");
 
-        assertThatThrownBy(() -> new TokenFile("adminTokenFile", file, true)).hasMessageContaining("--hash-in-tokens");
-        assertThat(new TokenFile("adminTokenFile", file, false).tokens()).containsExactly("#" + OLD);
+        assertThatThrownBy(() -> new TokenFile("adminTokenFile", file))
+                .hasMessageContaining("if your token begins with #, replace it");
     }
 }

@@ -56,6 +56,7 @@ class PropertiesIT {
         in-memory=true session-timeout=1s           | the session timeout must be 3 s to 1 hour
         in-memory=true settings.snapshot-entrys=5   | but snapshotChunkBytes, snapshotEntries
         in-memory=true settings.keep=many           | raftkit.coordination.settings.keep: expected a whole number
+        in-memory=true settings.open-admin=true     | settings.open-admin: this setting no longer exists: remove it
         stateful-set.service=s                      | raftkit.coordination.directory is missing
         stateful-set.service=s directory=d          | raftkit.coordination.stateful-set.voters is missing
         stateful-set.service=s directory=d stateful-set.voters=3 stateful-set.host-name=laptop | not laptop
