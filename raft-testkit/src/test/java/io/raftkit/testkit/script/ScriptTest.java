@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ScriptTest {
-    private static final Path DOCUMENTATION = Path.of("src/main/java/io/raftkit/testkit/script/ScriptedCluster.java");
+    private static final Path DOCUMENTATION = Path.of("src/test/java/io/raftkit/testkit/script/ScriptedCluster.java");
 
     @Test
     void expectedOutputIsReplacedByTheActual() {
