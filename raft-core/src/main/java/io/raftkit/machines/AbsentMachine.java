@@ -147,7 +147,7 @@ public final class AbsentMachine {
         if (scope == null) {
             machine.restore(source);
         } else {
-            new SnapshotScope(version, scope.ownVersion(), scope.recorded(), scope.features()).restore(machine, source);
+            new SnapshotScope(version, scope.ownVersion(), scope.recorded()).restore(machine, source);
         }
     }
 

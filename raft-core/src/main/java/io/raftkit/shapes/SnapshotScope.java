@@ -1,7 +1,6 @@
 package io.raftkit.shapes;
 
 import io.raftkit.model.Bytes;
-import io.raftkit.model.Levels;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.Capture;
 import java.io.IOException;
@@ -17,15 +16,9 @@ import org.jspecify.annotations.Nullable;
  * @param versionInForce the active application version at the snapshot's last entry
  * @param ownVersion the version of this node's application
  * @param recorded for each {@link SchemaProvider#stateType}, the active schema at that entry, if one is recorded
- * @param features the feature level at that entry
  */
-public record SnapshotScope(int versionInForce, int ownVersion, Map<Described, Bytes> recorded, int features) {
+public record SnapshotScope(int versionInForce, int ownVersion, Map<Described, Bytes> recorded) {
     private static final ThreadLocal<@Nullable SnapshotScope> CURRENT = new ThreadLocal<>();
-
-    /** A scope at the newest feature level. */
-    public SnapshotScope(int versionInForce, int ownVersion, Map<Described, Bytes> recorded) {
-        this(versionInForce, ownVersion, recorded, Levels.NEWEST);
-    }
 
     /** Work on a snapshot. */
     public interface Work<T, E extends Exception> {

@@ -8,7 +8,6 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.raftkit.fixtures.Text;
 import io.raftkit.model.Bytes;
-import io.raftkit.model.Levels;
 import io.raftkit.shapes.SnapshotScope;
 import java.io.IOException;
 import java.io.InputStream;
@@ -82,15 +81,6 @@ record JsonSnapshotTest(Flavour flavour) {
             Map<String, String> state = Map.of(key, key);
             assertThat(OLD_NODE.run(() -> codec.decode(codec.encode(state)))).isEqualTo(state);
         }
-    }
-
-    @Test
-    void keyThatEarlierReleasesCannotRestoreWaitsForTheFeatureLevel() {
-        Codec<Map<String, String>> codec = flavour.of(new GenericType<Map<String, String>>() {});
-        SnapshotScope mixed = new SnapshotScope(1, 1, Map.of(), Levels.REVISED_RULES);
-
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> mixed.run(() -> codec.encode(Map.of("x".repeat(60_000), ""))));
     }
 
     @Test

@@ -121,12 +121,14 @@ class LinkedFilesTest {
     }
 
     @Test
-    void belowFeatureLevelTwoASnapshotIsOneFile() throws IOException {
+    void filesAreLinkedAtEveryFeatureLevel() throws IOException {
+        store.deleteBefore(8);
         Snapshot old = FileStates.take(store, FileStates.metadata(8, Levels.SESSIONS), state);
         FileStates.receive(receiver, old, Snapshots.read(store, old));
 
-        assertThat(Snapshots.names(directory)).hasSize(1);
-        assertThat(Snapshots.names(other)).hasSize(1);
+        assertThat(Snapshots.read(receiver, old)).isEqualTo(bytes);
+        assertThat(Files.isSameFile(state.resolve("1.sst"), first(directory))).isTrue();
+        assertThat(linked(other)).hasSize(1);
         FileStates.restore(receiver, old, restored);
     }
 

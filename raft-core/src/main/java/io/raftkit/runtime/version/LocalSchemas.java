@@ -270,10 +270,6 @@ public final class LocalSchemas {
                 layer.types().stateType().ifPresent(type -> recorded.put(type, shape));
             }
         }
-        return new SnapshotScope(
-                levels.application(),
-                Math.max(levels.application(), declaration.version()),
-                recorded,
-                levels.features());
+        return new SnapshotScope(levels.application(), Math.max(levels.application(), declaration.version()), recorded);
     }
 }

@@ -12,9 +12,7 @@ import org.mapdb.volume.VolumeFactory;
  * @param volumes opens the segments. A volume must store its data in the given file, be durable when its {@code sync}
  *     returns, allow concurrent reads and writes, and hold a segment in one slice
  * @param onDamage what to do at startup if the log has lost durable entries
- * @param reuseSegments whether the files of compacted segments are reused, which halves the bytes written. If false, or
- *     while the cluster is below feature level 2, new segments of a standalone node have format 1, which earlier
- *     versions can read
+ * @param reuseSegments whether the files of compacted segments are reused, which halves the bytes written
  */
 public record MapDbOptions(int segmentBytes, VolumeFactory volumes, OnDamage onDamage, boolean reuseSegments) {
     private static final int SMALLEST = 1 << 10;

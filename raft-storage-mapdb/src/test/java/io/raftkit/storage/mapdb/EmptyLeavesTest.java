@@ -9,7 +9,6 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,10 +23,7 @@ class EmptyLeavesTest {
 
     private final MapDbState state = MapDbState.open(CrashFileSystem.create().directory("state"));
     private long decoded;
-    private final BTreeMap<Long, Long> map = state.db()
-            .treeMap("map", new Counting(), Serializer.LONG)
-            .maxNodeSize(8)
-            .create();
+    private final BTreeMap<Long, Long> map = filledMap(state);
 
     private final class Counting extends SerializerLong {
         @Override
@@ -37,10 +33,14 @@ class EmptyLeavesTest {
         }
     }
 
-    @BeforeEach
-    void fill() {
-        LongStream.rangeClosed(-1, COUNT).forEach(key -> map.put(key, key));
+    private BTreeMap<Long, Long> filledMap(MapDbState owner) {
+        BTreeMap<Long, Long> filled = owner.db()
+                .treeMap("map", new Counting(), Serializer.LONG)
+                .maxNodeSize(8)
+                .create();
+        LongStream.rangeClosed(-1, COUNT).forEach(key -> filled.put(key, key));
         decoded = 0;
+        return filled;
     }
 
     @AfterEach
@@ -48,13 +48,25 @@ class EmptyLeavesTest {
         state.close();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void aMapIsDrainedFromBothEndsAtEachLevel(int level) throws IOException {
-        States.commit(state, level);
+    @Test
+    void aMapIsDrainedFromBothEnds() throws IOException {
+        States.commit(state);
+        drainFromBothEnds(map);
+    }
+
+    @Test
+    void aMapOfTheOldFormatIsDrainedFromBothEnds() {
+        try (MapDbState old = MapDbState.open(
+                OldFormats.EMPTY_STATE.copyTo(CrashFileSystem.create().directory("old")))) {
+            drainFromBothEnds(filledMap(old));
+        }
+    }
+
+    private void drainFromBothEnds(BTreeMap<Long, Long> queue) {
         for (long taken = 0; taken < COUNT / 2; taken++) {
-            assertThat(Objects.requireNonNull(map.pollFirstEntry()).getValue()).isEqualTo(taken - 1);
-            assertThat(Objects.requireNonNull(map.pollLastEntry()).getValue()).isEqualTo(COUNT - taken);
+            assertThat(Objects.requireNonNull(queue.pollFirstEntry()).getValue())
+                    .isEqualTo(taken - 1);
+            assertThat(Objects.requireNonNull(queue.pollLastEntry()).getValue()).isEqualTo(COUNT - taken);
         }
         assertThat(decoded / COUNT).isLessThan(20);
     }

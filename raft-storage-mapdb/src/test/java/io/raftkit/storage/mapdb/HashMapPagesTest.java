@@ -42,16 +42,19 @@ class HashMapPagesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void noIdIsUsedTwiceAcrossRestartsAndFormats(int firstFeatureLevel) throws IOException {
+    @ValueSource(booleans = {true, false})
+    void noIdIsUsedTwiceAcrossRestartsAndFormats(boolean isOld) throws IOException {
+        if (isOld) {
+            OldFormats.EMPTY_STATE.copyTo(directory);
+        }
         long next = 0;
-        for (int level : new int[] {firstFeatureLevel, firstFeatureLevel, 2, 2}) {
+        for (int start = 0; start < 4; start++) {
             try (MapDbState state = MapDbState.open(directory, CACHE_BYTES)) {
                 Map<Long, byte[]> map = map(state);
                 for (int i = 1; i <= 1_500; i++, next++) {
                     map.put(next, new byte[] {(byte) next});
                     if (i % 500 == 0) {
-                        commit(state, level);
+                        commit(state);
                     }
                 }
                 assertThat(LongStream.range(0, next).boxed())

@@ -4,28 +4,26 @@ import static io.raftkit.storage.mapdb.Harness.entries;
 import static io.raftkit.storage.mapdb.Harness.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkit.Session;
-import io.raftkit.fixtures.Counter;
+import io.raftkit.error.StorageException;
 import io.raftkit.fixtures.ManualLoop;
-import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
-import io.raftkit.model.Levels;
+import io.raftkit.model.HardState;
 import io.raftkit.model.LogId;
-import io.raftkit.model.NodeId;
 import io.raftkit.model.RecoveredLog;
-import io.raftkit.spi.DiskListener;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.LogWrite;
 import io.raftkit.storage.mapdb.segment.SegmentKind;
-import io.raftkit.testkit.cluster.TestCluster;
 import io.raftkit.testkit.files.CrashFileSystem;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** The identity names the newest format of the segments, so that an earlier version refuses the log or reads it. */
+/** New segments have format 2, also in a log of format 1. Their files are reused if the options say so. */
 class LogFormatTest {
     private static final MapDbOptions OPTIONS = MapDbOptions.defaults().withSegmentBytes(1024);
 
@@ -34,10 +32,9 @@ class LogFormatTest {
     private final ManualLoop loop = new ManualLoop();
     private long last;
 
-    private LogStore open(MapDbOptions options, int features) {
+    private LogStore open(MapDbOptions options) {
         LogStore store = MapDbLogStore.open(directory, options.withVolumes(new PathVolumes(directory)));
-        RecoveredLog log =
-                store.recover(new LogStore.Context(GroupId.DEFAULT, Harness.N1, loop, DiskListener.NONE, 0, features));
+        RecoveredLog log = store.recover(new LogStore.Context(GroupId.DEFAULT, Harness.N1, loop));
         assertThat(store.read(log.base().index(), Long.MAX_VALUE, Long.MAX_VALUE))
                 .isEqualTo(entries(1, log.base().index() + 1, last));
         return store;
@@ -55,13 +52,17 @@ class LogFormatTest {
         loop.runAll();
     }
 
-    private List<SegmentKind> run(MapDbOptions options, int features) {
-        try (LogStore store = open(options, features)) {
+    private List<SegmentKind> run(MapDbOptions options) {
+        try (LogStore store = open(options)) {
             append(store, 20);
             compact(store);
             append(store, 20);
         }
-        return Harness.files(directory).stream()
+        return kinds(directory);
+    }
+
+    private static List<SegmentKind> kinds(Path log) {
+        return Harness.files(log).stream()
                 .filter(file -> file.toString().endsWith(".seg"))
                 .map(Harness::kind)
                 .toList();
@@ -78,82 +79,97 @@ class LogFormatTest {
     }
 
     @Test
-    void theOptionAndTheFeatureLevelEachKeepFormat1() {
-        assertThat(run(OPTIONS.withReuseSegments(false), Levels.NEWEST)).containsOnly(SegmentKind.ORIGINAL);
-        assertThat(run(OPTIONS, Levels.SESSIONS)).containsOnly(SegmentKind.ORIGINAL);
-        assertThat(identity()).startsWith("format=1\n");
-    }
-
-    @Test
-    void aLogGoesToFormat2AndBack() {
-        run(OPTIONS, Levels.SESSIONS);
-        open(OPTIONS, Levels.NEWEST).close();
-        assertThat(identity()).startsWith("format=1\n");
-        assertThat(run(OPTIONS, Levels.NEWEST)).contains(SegmentKind.REUSED);
+    void aLogWithoutReuseHasFormat2() {
+        assertThat(run(OPTIONS.withReuseSegments(false))).containsOnly(SegmentKind.ZEROED);
         assertThat(identity()).startsWith("format=2\n");
-        try (LogStore store = open(OPTIONS, Levels.SESSIONS)) {
-            append(store, 20);
-            assertThat(identity()).startsWith("format=2\n");
-            compact(store);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"OPEN_LOG", "CLOSED_LOG"})
+    void anOldLogFillsItsLastSegmentAndContinuesInFormat2(OldFormats old) {
+        old.copyTo(directory);
+        last = 10;
+        try (LogStore store = open(OPTIONS)) {
+            append(store, 1);
+        }
+        assertThat(kinds(directory)).hasSize(3).containsOnly(SegmentKind.ORIGINAL);
+        assertThat(identity()).startsWith("format=1\n");
+
+        assertThat(run(OPTIONS)).contains(SegmentKind.REUSED).doesNotContain(SegmentKind.ORIGINAL);
+        assertThat(identity()).startsWith("format=2\n");
+        open(OPTIONS).close();
+    }
+
+    @Test
+    void anOldLogWaitsForSpaceToRaiseItsFormat() {
+        OldFormats.OPEN_LOG.copyTo(directory);
+        last = 10;
+        try (LogStore store = open(OPTIONS)) {
+            files.limit(files.used());
+            append(store, 10);
+            assertThat(kinds(directory)).containsOnly(SegmentKind.ORIGINAL);
             assertThat(identity()).startsWith("format=1\n");
+
+            files.limit(Long.MAX_VALUE);
+            loop.passTime();
+            assertThat(identity()).startsWith("format=2\n");
         }
-        assertThat(run(OPTIONS, Levels.SESSIONS)).containsOnly(SegmentKind.ORIGINAL);
+        open(OPTIONS).close();
     }
 
-    @Test
-    void aNodeThatKeepsTheWayBackKeepsFormat1() {
-        try (TestCluster<Counter> cluster = TestCluster.builder(2, id -> new Counter())
-                .log(id -> MapDbLogStore.open(
-                        directory.resolve(id.value()), OPTIONS.withVolumes(new PathVolumes(directory))))
-                .configure((id, node) -> node.newestFeatures(id.equals(Harness.N1) ? Levels.SESSIONS : Levels.NEWEST))
-                .start()) {
-            assertThat(cluster.nodes()).hasSize(2);
-            assertThat(Harness.bytes(directory.resolve("n1/identity")).toUtf8()).startsWith("format=1\n");
-            assertThat(Harness.bytes(directory.resolve("n2/identity")).toUtf8()).startsWith("format=2\n");
-        }
-    }
+    @ParameterizedTest
+    @CsvSource({"OPEN_LOG, true", "OPEN_LOG, false", "CLOSED_LOG, true"})
+    void anOldLogSurvivesAPowerCutAtEachChange(OldFormats old, boolean reuses) {
+        SplittableRandom random = new SplittableRandom(1);
+        boolean hasCrashed = true;
+        for (int change = 0; hasCrashed; change++) {
+            CrashFileSystem disk = CrashFileSystem.create();
+            Path own = old.copyTo(disk.directory("log"));
+            MapDbOptions options = OPTIONS.withReuseSegments(reuses).withVolumes(new PathVolumes(own));
+            disk.crashKeepingEverything();
+            disk.powerOffAfter(change);
+            long acknowledged = continueOldLog(disk, own, options);
+            hasCrashed = disk.isPoweredOff();
+            disk.crash(random);
+            disk.powerOffAfter(Long.MAX_VALUE / 2);
 
-    @Test
-    void anUpgradedNodeKeepsFormat1UntilItsClusterUsesLevel2() {
-        Map<NodeId, Integer> features = new ConcurrentHashMap<>();
-        try (TestCluster<Counter> cluster = TestCluster.builder(2, id -> new Counter())
-                .log(id -> MapDbLogStore.open(
-                        directory.resolve(id.value()), OPTIONS.withVolumes(new PathVolumes(directory))))
-                .configure((id, node) -> node.newestFeatures(features.getOrDefault(id, Levels.SESSIONS)))
-                .start()) {
-            features.put(Harness.N1, Levels.NEWEST);
-            cluster.stop(Harness.N1);
-            cluster.restart(Harness.N1);
-            fillSegments(cluster);
-            assertThat(Harness.bytes(directory.resolve("n1/identity")).toUtf8()).startsWith("format=1\n");
-
-            features.put(NodeId.of("n2"), Levels.NEWEST);
-            cluster.stop(NodeId.of("n2"));
-            cluster.restart(NodeId.of("n2"));
-            cluster.await(
-                    "the leader raises the level with its next heartbeat",
-                    () -> cluster.node(Harness.N1)
-                                    .status()
-                                    .configuration()
-                                    .levels()
-                                    .features()
-                            == Levels.NEWEST);
-            fillSegments(cluster);
-            assertThat(Harness.bytes(directory.resolve("n1/identity")).toUtf8()).startsWith("format=2\n");
-        }
-    }
-
-    private static void fillSegments(TestCluster<Counter> cluster) {
-        try (Session session = Session.open(cluster.node(Harness.N1)).join()) {
-            for (int i = 0; i < 30; i++) {
-                session.propose(Bytes.wrap(new byte[100])).join();
+            String when = "a power cut after change " + change;
+            if (Harness.bytes(own.resolve("identity")).toUtf8().startsWith("format=1\n")) {
+                assertThat(kinds(own)).as(when).containsOnly(SegmentKind.ORIGINAL);
+            }
+            assertThat(LogInspection.of(own).damages()).as(when).isEmpty();
+            try (LogStore store = MapDbLogStore.open(own, options)) {
+                RecoveredLog log = store.recover(new LogStore.Context(GroupId.DEFAULT, Harness.N1, new ManualLoop()));
+                assertThat(log.hardState()).as(when).isEqualTo(new HardState(1, Harness.N1));
+                assertThat(log.lastIndex()).as(when).isBetween(acknowledged, acknowledged + 1);
+                assertThat(log.base().index()).as(when).isLessThanOrEqualTo(acknowledged - 2);
+                assertThat(store.read(log.base().index(), Long.MAX_VALUE, Long.MAX_VALUE))
+                        .as(when)
+                        .isEqualTo(entries(1, log.base().index() + 1, log.lastIndex()));
             }
         }
     }
 
+    /** Appends and compacts until the power fails or no old segment is left. Returns the last acknowledged index. */
+    private static long continueOldLog(CrashFileSystem disk, Path log, MapDbOptions options) {
+        AtomicLong acknowledged = new AtomicLong(10);
+        ManualLoop own = new ManualLoop();
+        try (LogStore store = MapDbLogStore.open(log, options)) {
+            store.recover(new LogStore.Context(GroupId.DEFAULT, Harness.N1, own));
+            for (long index = 11; index <= 25 && !disk.isPoweredOff(); index++) {
+                store.compact(new LogId(1, index - 3));
+                store.write(LogWrite.append(List.of(entry(1, index)))).thenRun(acknowledged::incrementAndGet);
+                own.runAll();
+            }
+        } catch (StorageException e) {
+            assertThat(disk.isPoweredOff()).as("the power is off after %s", e).isTrue();
+        }
+        return acknowledged.get();
+    }
+
     @Test
     void sparesTakeAtMostHalfAsMuchAsIsFree() {
-        try (LogStore store = open(OPTIONS, Levels.NEWEST)) {
+        try (LogStore store = open(OPTIONS)) {
             for (int round = 0; round < 2; round++) {
                 append(store, 150);
                 compact(store);
@@ -168,7 +184,7 @@ class LogFormatTest {
 
     @Test
     void sparesAreGivenUpWhenSpaceIsShort() {
-        try (LogStore store = open(OPTIONS, Levels.NEWEST)) {
+        try (LogStore store = open(OPTIONS)) {
             append(store, 40);
             compact(store);
             assertThat(spares()).isGreaterThan(2);

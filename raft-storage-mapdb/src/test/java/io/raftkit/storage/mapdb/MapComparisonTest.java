@@ -51,18 +51,20 @@ class MapComparisonTest {
         }
     }
 
-    /** Each round ends with a snapshot and a restart. The first of several has the format of level 1. */
+    /** Each round ends with a snapshot and a restart. The first of several has the old format. */
     private static MapComparison compare(Kind kind, Sample keys, Sample values, int rounds) throws IOException {
         Path directory = CrashFileSystem.create().directory("state");
+        if (rounds > 1) {
+            OldFormats.EMPTY_STATE.copyTo(directory);
+        }
         MapComparison comparison = new MapComparison(keys, values, SEED + (keys + "/" + values).hashCode());
         for (int round = 0; round < rounds; round++) {
             try (MapDbState state = MapDbState.open(directory, 1 << 20)) {
                 comparison.run(kind.open(state, keys, values));
-                int level = round == 0 && rounds > 1 ? 1 : 2;
-                States.commit(state, level);
+                States.commit(state);
                 state.restore(new ByteArrayInputStream(States.snapshot(state)));
                 comparison.assertSame(kind.open(state, keys, values), "a restore");
-                States.commit(state, level);
+                States.commit(state);
             }
         }
         return comparison;

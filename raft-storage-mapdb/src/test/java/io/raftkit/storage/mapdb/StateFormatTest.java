@@ -3,35 +3,28 @@ package io.raftkit.storage.mapdb;
 import static io.raftkit.storage.mapdb.States.commit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
-import io.raftkit.testkit.cluster.TestCluster;
 import io.raftkit.testkit.files.CrashFileSystem;
 import java.io.ByteArrayInputStream;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.mapdb.DB;
+import org.mapdb.CC;
 import org.mapdb.Serializer;
 import org.mapdb.Store;
-import org.mapdb.StoreDirect;
-import org.mapdb.volume.ByteArrayVol;
-import org.mapdb.volume.Volume;
-import org.mapdb.volume.VolumeFactory;
 
-/** A state has the format of its cluster's feature level. */
+/** A state of the old format is read, and migrated at any feature level. */
 class StateFormatTest {
     private static final int CACHE_BYTES = 1 << 18;
 
@@ -54,80 +47,63 @@ class StateFormatTest {
         return Bytes.wrap(snapshot).slice(0, 4).toUtf8();
     }
 
-    /** Reads a snapshot as earlier releases do: as the pages of MapDB's own store. */
-    private static Map<Integer, byte[]> readByMapDb(byte[] snapshot) throws IOException {
-        assertThat(format(snapshot)).isEqualTo("RKS1");
-        Volume volume = new ByteArrayVol();
-        DataInputStream source = new DataInputStream(new ByteArrayInputStream(snapshot, 4, snapshot.length));
-        for (long page = source.readLong(); page >= 0; page = source.readLong()) {
-            volume.ensureAvailable((page + 1) * 4096);
-            volume.putData(page * 4096, source.readNBytes(4096), 0, 4096);
+    private static void assertHasRecordedEntries(MapDbState state) {
+        assertThat(map(state)).containsOnlyKeys(4_999);
+        Map<Integer, byte[]> hashed = state.hashMap("hashed", Serializer.INTEGER, Serializer.BYTE_ARRAY);
+        assertThat(hashed.size()).isEqualTo(30);
+        byte[] value = new byte[100_000];
+        for (int key = 0; key < 30; key++) {
+            Arrays.fill(value, (byte) key);
+            assertThat(Arrays.mismatch(hashed.get(key), value)).isEqualTo(-1);
         }
-        StoreDirect store = StoreDirect.Companion.make(
-                null,
-                VolumeFactory.wrap(volume, true),
-                0,
-                false,
-                true,
-                0,
-                1 << 20,
-                0,
-                false,
-                false,
-                false,
-                false,
-                false);
-        return new DB(store, true, true, StateFormatTest.class.getClassLoader(), 0)
-                .treeMap("map", Serializer.INTEGER, Serializer.BYTE_ARRAY)
-                .open();
     }
 
     @Test
-    void atLevelOneEarlierReleasesReadAStateThatWasCreatedReopenedOrCleared() throws IOException {
-        for (int start = 0; start < 3; start++) {
-            try (MapDbState state = open(directory)) {
-                if (start == 2) {
-                    state.clear();
-                }
-                fill(state, 50, 5_000 + start);
-                commit(state, 1);
-                map(state).put(50, new byte[5_000 + start]);
-                commit(state, 1);
-
-                int length = 5_000 + start;
-                assertThat(readByMapDb(States.snapshot(state)).values())
-                        .hasSize(51)
-                        .allMatch(value -> value.length == length);
+    void anOldStateMigratesWhileItsPositionHasLevelOneAndEachStepCanBeRestored() throws IOException {
+        List<String> formats = new ArrayList<>();
+        try (MapDbState state = open(OldFormats.STATE.copyTo(directory));
+                MapDbState receiver = open(files.directory("receiver"))) {
+            Bytes position = state.position();
+            for (int step = 0; step < 10; step++) {
+                byte[] snapshot = States.snapshot(state);
+                formats.add(format(snapshot));
+                receiver.restore(new ByteArrayInputStream(snapshot));
+                assertHasRecordedEntries(receiver);
+                assertThat(receiver.position()).isEqualTo(position);
+                assertHasRecordedEntries(state);
+                state.commit(position).finish();
             }
         }
-    }
-
-    @ParameterizedTest
-    @CsvSource({"1, RKS1", "2, RKS2"})
-    void aStateLearnsTheLevelFromItsNode(int features, String format) throws IOException {
-        try (TestCluster<Words> cluster = TestCluster.builder(1, id -> new Words(open(directory)))
-                .configure((id, node) -> node.newestFeatures(features))
-                .start()) {
-            cluster.leader().propose(Bytes.utf8("a b")).join();
-            cluster.leader().snapshot().join();
-            cluster.await(
-                    "the commit, which ends beside the snapshot",
-                    () -> cluster.leader().status().snapshotIndex() > 0);
-        }
-        try (MapDbState state = open(directory)) {
-            state.commit(state.position()).finish();
-            assertThat(format(States.snapshot(state))).isEqualTo(format);
-        }
+        assertThat(formats.stream().distinct()).containsExactly("RKS1", "RKS3", "RKS2");
     }
 
     @Test
-    void aMapThatIsNotOpenCannotBeConvertedForLevelOne() throws IOException {
+    void anOldSnapshotIsRestoredAndMigrated() throws IOException {
+        byte[] snapshot = Files.readAllBytes(
+                OldFormats.SNAPSHOT.copyTo(files.directory("old")).resolve("snapshot"));
+        assertThat(format(snapshot)).isEqualTo("RKS1");
         try (MapDbState state = open(directory)) {
-            fill(state, 10, 5_000);
+            state.restore(new ByteArrayInputStream(snapshot));
+            assertHasRecordedEntries(state);
             commit(state);
         }
         try (MapDbState state = open(directory)) {
-            assertThatThrownBy(() -> commit(state, 1)).hasMessageContaining("Open all its sorted maps");
+            assertHasRecordedEntries(state);
+            assertThat(format(States.snapshot(state))).isEqualTo("RKS3");
+        }
+    }
+
+    /** Release 0.9.0 needs the count to commit the state below feature level 2. */
+    @Test
+    void theValuesOutsideTheirLeavesAreCounted() throws IOException {
+        try (MapDbState state = open(directory)) {
+            Store store = state.db().getStore();
+            fill(state, 10, 10_000);
+            commit(state);
+            assertThat(store.get(CC.RECID_MAX_RESERVED, Serializer.LONG)).isEqualTo(10);
+            map(state).clear();
+            commit(state);
+            assertThat(store.get(CC.RECID_MAX_RESERVED, Serializer.LONG)).isNull();
         }
     }
 
@@ -139,7 +115,7 @@ class StateFormatTest {
             assertThat(map(state)).containsOnlyKeys(4_999);
             commit(state);
             IntStream.range(1, 29).filter(i -> i % 2 == 0).forEach(hashed::remove);
-            commit(state, 2);
+            commit(state);
             halfway = States.snapshot(state);
             assertThat(format(halfway)).isEqualTo("RKS3");
         }

@@ -4,6 +4,7 @@ import static io.raftkit.storage.mapdb.States.commit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine.Commit;
 import io.raftkit.testkit.files.CrashFileSystem;
 import java.io.ByteArrayInputStream;
@@ -71,14 +72,22 @@ class StateModelTest {
     @MethodSource("seeds")
     void collectionsKeepTheirEntries(int seed) throws IOException {
         SplittableRandom random = new SplittableRandom(seed);
+        if (seed % 2 == 0) {
+            state.close();
+            OldFormats.EMPTY_STATE.copyTo(directory);
+            files.crashKeepingEverything();
+            state = MapDbState.open(directory, CACHE_BYTES);
+            for (int round = 0; round < 4; round++) {
+                change(random, true);
+            }
+        }
         for (int round = 0; round < 14; round++) {
             change(random, round < 4 || random.nextBoolean());
-            int features = seed % 2 == 0 && round < 4 ? 1 : 2;
-            Commit commit = state.commit(States.position(features, round));
+            Commit commit = state.commit(Bytes.utf8("round " + round));
             if (random.nextInt(3) == 0) {
                 change(random, random.nextBoolean());
                 commit.finish();
-                commit = state.commit(States.position(features, round));
+                commit = state.commit(Bytes.utf8("round " + round));
             }
             commit.finish();
             try (DB frozen = state.freeze()) {
@@ -89,7 +98,7 @@ class StateModelTest {
             }
             if (random.nextInt(6) == 0) {
                 state.restore(new ByteArrayInputStream(States.snapshot(state)));
-                commit(state, features);
+                commit(state);
             } else if (random.nextInt(3) == 0) {
                 state.close();
                 files.crash(random);

@@ -37,13 +37,16 @@ public record Identity(
         @Nullable Incarnation former,
         int format,
         boolean isShared) {
+    /** The format of new segments. */
+    static final int NEWEST_FORMAT = 2;
+
     private static final String SHARED = "shared";
     private static final List<String> FORMATS = List.of("1", "2", SHARED);
     private static final String CHECKSUM = "crc32c=";
 
-    /** The same owner, with another format. */
-    Identity withFormat(int value) {
-        return new Identity(group, node, incarnation, former, value, isShared);
+    /** The same owner, with the format of new segments. */
+    Identity withNewestFormat() {
+        return new Identity(group, node, incarnation, former, NEWEST_FORMAT, isShared);
     }
 
     /** Writes the file and syncs it, but not the directory. */

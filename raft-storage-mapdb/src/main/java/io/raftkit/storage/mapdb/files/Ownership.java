@@ -51,20 +51,13 @@ public final class Ownership implements AutoCloseable {
      *
      * @param group its Raft group, or the deployment of a host
      * @param isShared whether it is a host
-     * @param format of a new log
      * @param incarnations supplies the incarnation of a new log
      */
     public record Claim(
-            GroupId group,
-            NodeId self,
-            boolean isShared,
-            int format,
-            EventLoop clock,
-            Supplier<Incarnation> incarnations) {
+            GroupId group, NodeId self, boolean isShared, EventLoop clock, Supplier<Incarnation> incarnations) {
         /** The claim of a standalone node. */
-        public static Claim of(LogStore.Context node, int format) {
-            return new Claim(
-                    node.group(), node.self(), false, format, node.disk(), () -> new Incarnation(UUID.randomUUID()));
+        public static Claim of(LogStore.Context node) {
+            return new Claim(node.group(), node.self(), false, node.disk(), () -> new Incarnation(UUID.randomUUID()));
         }
 
         /** For instance {@code host n1}. */
@@ -176,7 +169,12 @@ public final class Ownership implements AutoCloseable {
         Path aside = directory.settingAside();
         Incarnation former = Files.exists(aside) ? Identity.read(aside).incarnation() : null;
         Identity identity = new Identity(
-                claim.group(), claim.self(), claim.incarnations().get(), former, claim.format(), claim.isShared());
+                claim.group(),
+                claim.self(),
+                claim.incarnations().get(),
+                former,
+                Identity.NEWEST_FORMAT,
+                claim.isShared());
         identity.write(directory.newIdentity());
         directory.sync();
         return identity;
@@ -213,16 +211,15 @@ public final class Ownership implements AutoCloseable {
     }
 
     /**
-     * Records the log's format durably in the file {@code identity}. Call this before the first segment of a higher
-     * format is created, and after the last such segment is deleted.
+     * Raises the format in the file {@code identity} durably, if the log is older. Call this before a segment is created.
      *
      * @throws NoSpaceException if the file cannot be written; the format has not changed then
      */
-    public void declareFormat(int format) throws IOException {
-        if (format == identity.format()) {
+    public void declareNewestFormat() throws IOException {
+        if (identity.format() == Identity.NEWEST_FORMAT) {
             return;
         }
-        Identity changed = identity.withFormat(format);
+        Identity changed = identity.withNewestFormat();
         directory.delete(directory.newIdentity());
         try {
             changed.write(directory.newIdentity());

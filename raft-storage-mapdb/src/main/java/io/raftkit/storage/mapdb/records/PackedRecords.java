@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiConsumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -251,11 +250,6 @@ public final class PackedRecords implements Records {
     public static void read(DataInputStream source, PageSource pages) throws IOException {
         PackedRecords records = create(pages);
         records.nextId = source.readLong();
-        readEach(source, (id, record) -> records.store(id, record, true));
-        records.save();
-    }
-
-    static void readEach(DataInputStream source, BiConsumer<Long, byte[]> target) throws IOException {
         for (long id = source.readLong(); id != 0; id = source.readLong()) {
             int length = source.readInt();
             if (id < 0 || id > MAX_ID || length < 0 || length > MAX_RECORD_BYTES) {
@@ -263,7 +257,8 @@ public final class PackedRecords implements Records {
             }
             byte[] record = new byte[length];
             source.readFully(record);
-            target.accept(id, record);
+            records.store(id, record, true);
         }
+        records.save();
     }
 }

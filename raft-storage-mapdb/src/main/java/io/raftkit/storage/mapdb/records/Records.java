@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Records permits PackedRecords, DirectRecords {
     /** The records on these pages, in the format that they have. */
     static Records open(PageSource pages) {
-        return PackedRecords.areOn(pages) ? PackedRecords.open(pages) : DirectRecords.open(pages);
+        return PackedRecords.areOn(pages) ? PackedRecords.open(pages) : new DirectRecords(pages);
     }
 
     /** The id of a new record, which is null. */

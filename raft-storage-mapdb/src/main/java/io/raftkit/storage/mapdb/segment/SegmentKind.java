@@ -2,7 +2,10 @@ package io.raftkit.storage.mapdb.segment;
 
 /** The format of a segment, and what its file held before the first batch. */
 public enum SegmentKind {
-    /** Format 1: filled with zeros; has no {@link SegmentChecksum#salt} and no {@link DurableMark}. */
+    /**
+     * Format 1: filled with zeros; has no {@link SegmentChecksum#salt} and no {@link DurableMark}. Never created, but a
+     * log appends to an existing one until it is full.
+     */
     ORIGINAL,
     /** Format 2, filled with zeros. */
     ZEROED,

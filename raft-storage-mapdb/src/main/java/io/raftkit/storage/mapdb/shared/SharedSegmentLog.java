@@ -63,8 +63,7 @@ public final class SharedSegmentLog implements SharedDisk, RiskSource {
 
     /** Creates the {@link Ownership.Claim} that identifies a host as the owner of its log directory. */
     public static Ownership.Claim claim(SharedLog.Context context, Supplier<Incarnation> incarnations) {
-        return new Ownership.Claim(
-                context.deployment(), context.self(), true, SharedWriter.FORMAT, context.disk(), incarnations);
+        return new Ownership.Claim(context.deployment(), context.self(), true, context.disk(), incarnations);
     }
 
     /**
