@@ -65,7 +65,7 @@ class LostLockIT {
         return other;
     }
 
-    /** Locks the file as earlier versions of the store do, and keeps it until it is killed. */
+    /** Locks the whole file, and keeps it until it is killed. */
     static final class OtherProcess {
         private OtherProcess() {}
 

@@ -200,7 +200,7 @@ class StateMapsTest {
     }
 
     @Test
-    void aMapThatWorksOnEarlierReleasesStaysAsItIsAlthoughItsKeysHaveEnums() {
+    void aStoredMapThatWorksStaysAsItIsAlthoughItsKeysHaveEnums() {
         Serializer<Salted> keys = new AsText<>(Salted::name, name -> new Salted(name, DayOfWeek.MONDAY));
         Salted ada = new Salted("ada", DayOfWeek.MONDAY);
         Salted bob = new Salted("bob", DayOfWeek.MONDAY);
@@ -219,7 +219,7 @@ class StateMapsTest {
     }
 
     @Test
-    void anEmptyMapOfAnEarlierReleaseStaysReadableForIt() {
+    void anEmptyMapWithoutAPlacementKeepsTheHashesOfMapDb() {
         Serializer<Salted> keys = new AsText<>(Salted::name, name -> new Salted(name, DayOfWeek.MONDAY));
         Salted ada = new Salted("ada", DayOfWeek.MONDAY);
         try (DB released = open(new StoreTrivial(), false)) {

@@ -179,29 +179,16 @@ class SurveyTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation")
-    void theDeprecatedNamesReportTheSameBatches() {
+    void theVisitorSeesEachBatchThatTheReportCounts() {
         try (Harness log = new Harness(directory, 1024)) {
             log.appendDurably(1, 1, 10);
             log.write(new HardState(3, NodeId.of("n2")), 8, List.of(entry(3, 9)));
             log.store().reset(new LogId(3, 20));
         }
         List<StoredBatch> batches = new ArrayList<>();
-        List<StoredGroup> groups = new ArrayList<>();
         LogReport report = LogInspection.forEachBatch(directory, batches::add);
-        assertThat(LogInspection.of(directory, groups::add)).isEqualTo(report);
+        assertThat(LogInspection.of(directory)).isEqualTo(report);
         assertThat(batches).anyMatch(StoredBatch::reset);
-        assertThat(groups)
-                .map(group -> new StoredBatch(
-                        group.file(),
-                        group.offset(),
-                        group.sequence(),
-                        group.after(),
-                        group.reset(),
-                        group.hardState(),
-                        group.entries()))
-                .isEqualTo(batches);
-        assertThat(report.segments()).allMatch(segment -> segment.groups() == segment.batches());
         assertThat(report.segments().stream()
                         .mapToLong(LogReport.SegmentReport::batches)
                         .sum())

@@ -93,7 +93,7 @@ class RocksDbStateTest {
     }
 
     @Test
-    void tablesHaveTheFormatThatAllReleasesRead() throws IOException {
+    void tablesHaveAFixedFormat() throws IOException {
         try (RocksDbState state = RocksDbState.open(directory)) {
             commit(state, "1").finish();
         }

@@ -15,7 +15,7 @@ import org.mapdb.serializer.SerializerStringDelta2;
  * Replacements that work around bugs in MapDB's serializers. They can read all data that the originals wrote.
  *
  * <p>A correction changes only calls that never returned, or that damaged the map. Other results stay even if they are
- * wrong: commands in existing logs depend on them, and members of earlier releases apply the same commands.
+ * wrong: commands in existing logs depend on them, and all members must apply a command alike.
  */
 @SuppressWarnings("unchecked") // a replacement has the type of its original
 final class CorrectedSerializers {

@@ -12,8 +12,7 @@ import org.mapdb.Serializer;
  * Serializes the keys of a hash map unchanged, and hashes them alike in every process.
  *
  * <p>MapDB places a key by its {@code hashCode()}. If that differs between processes, the key's serialized bytes are
- * hashed instead. Other keys stay where earlier releases put them: snapshots consist of pages, so members of both
- * releases must find the keys in each other's maps, and they iterate in the same order.
+ * hashed instead. Other keys stay where MapDB puts them, so that stored maps find their keys and keep their order.
  */
 public final class HashedKeys<K> implements Serializer<K> {
     /** The multiplier of Fibonacci hashing: MapDB uses the high bits of a hash first. */

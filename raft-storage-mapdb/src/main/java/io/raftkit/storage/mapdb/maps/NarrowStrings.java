@@ -9,8 +9,7 @@ import org.mapdb.serializer.SerializerStringAscii;
 /**
  * Fixes {@code Serializer.STRING_ASCII} for sorted keys. MapDB stores only the low byte of each character, so a key
  * with a wider character is out of order, which also hides its neighbours. This class writes a {@link #MARK} before
- * such a key, and three bytes for each character from {@link #ESCAPE} on. Earlier releases read those bytes as three
- * characters.
+ * such a key, and three bytes for each character from {@link #ESCAPE} on.
  */
 final class NarrowStrings extends SerializerStringAscii {
     /** MapDB reads this as a leading zero of the packed length, and never writes it. */

@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
  * Opens the maps of one {@link DB}, with {@link HashedKeys} and {@link CorrectedSerializers} where they need them.
  *
  * <p>Each commit stores how the keys of each hash map are hashed (the map's placement), with a checksum of the commit's
- * position. Earlier releases do not update that record, so the checksum no longer matches once they have committed, and
- * the maps are examined again.
+ * position. The checksum does not match if the last commit was by a release that did not update that record. The maps
+ * are then examined again.
  */
 public final class StateMaps {
     private static final Logger LOG = LoggerFactory.getLogger(StateMaps.class);
@@ -180,8 +180,8 @@ public final class StateMaps {
             hasUnstable = hasUnstable || keys.isUnstable(key);
         }
         // Keys that look unstable but were all found may have a hashCode() that uses the names of their enums. Such a
-        // map works on earlier releases, so it stays as it is, and is examined each time. The same goes for an empty
-        // map that an earlier release created, because it may get such keys later.
+        // map works, so it stays as it is, and is examined each time. The same goes for an empty map without a stored
+        // placement, because it may get such keys later.
         if (known == null && !hasUnstable && (isNew || !map.isEmpty())) {
             keys.place(ByBytes.UNSTABLE);
             placements.put(name, ByBytes.UNSTABLE);

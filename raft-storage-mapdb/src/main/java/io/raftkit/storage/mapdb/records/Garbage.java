@@ -15,8 +15,7 @@ import org.mapdb.CC;
  * each goes through the journal: deleting everything in one commit would need as much free disk space as it reclaims.
  *
  * <p>The garbage ids are stored in a stack of records. Each holds the id of the stack record below it, and then a list
- * of garbage ids. The top is a record that MapDB reserves and does not use. Earlier releases ignore the stack, which
- * stays valid because ids are not used again.
+ * of garbage ids. The top is a record that MapDB reserves and does not use.
  */
 public final class Garbage {
     private static final long TOP = CC.RECID_MAX_RESERVED - 1;

@@ -16,7 +16,7 @@ import org.mapdb.serializer.SerializerCompressionDeflateWrapper;
 import org.mapdb.serializer.SerializerCompressionWrapper;
 import org.mapdb.serializer.SerializerStringDelta2;
 
-/** Corrected serializers and MapDB's own, which earlier releases use, read each other's maps. */
+/** Corrected serializers and MapDB's own, with which old states were stored, read each other's maps. */
 class CorrectedSerializersTest {
     private static final List<String> NAMES = IntStream.range(100, 132)
             .mapToObj(i -> "user/" + i + (i == 103 ? "/ren\u00e9" : "/rene"))
