@@ -146,9 +146,9 @@ class FirstStepsIT {
     }
 
     @Test
-    void earlierReleaseWithoutARouteIsARaftKitServer() {
+    void serverThatLacksOnlyTheRouteIsARaftKitServer() {
         paths = Set.of("/status");
-        assertRuns("backup FILE", 1, "has no route for backups");
+        assertRuns("backup FILE", 1, "refused the request");
         assertRuns("member readmit n3", 1, "refused the request");
     }
 }

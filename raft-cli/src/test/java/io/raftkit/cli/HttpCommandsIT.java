@@ -21,7 +21,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** Commands against a server whose answers the test sets. */
 @Tag("full")
 class HttpCommandsIT {
-    private record Answer(int status, String body) {}
+    private record Answer(int status, String body, String code) {
+        Answer(int status, String body) {
+            this(status, body, "");
+        }
+    }
 
     private final Map<String, Answer> answers = new ConcurrentHashMap<>();
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -35,6 +39,9 @@ class HttpCommandsIT {
             authorization = String.valueOf(exchange.getRequestHeaders().getFirst("Authorization"));
             Answer answer = answers.getOrDefault(exchange.getRequestURI().getPath(), new Answer(404, "no such path"));
             byte[] body = answer.body().replace('\'', '"').getBytes(StandardCharsets.UTF_8);
+            if (!answer.code().isEmpty()) {
+                exchange.getResponseHeaders().add("Raftkit-Failure", answer.code());
+            }
             exchange.sendResponseHeaders(answer.status(), body.length);
             exchange.getResponseBody().write(body);
             exchange.close();
@@ -42,13 +49,14 @@ class HttpCommandsIT {
         server.start();
         answers.put("/status", new Answer(200, "{'id': 'a'}"));
         answers.put("/ui/nodes", new Answer(200, "{'nodes': ['a', 'b']}"));
-        answers.put("/ui/nodes/b", new Answer(503, "this server does not know the HTTP address of node b"));
+        answers.put(
+                "/ui/nodes/b", new Answer(503, "this server does not know the HTTP address of node b", "no_address"));
         view("'b'", "");
     }
 
     private void view(String connected, String reason) {
-        String view =
-                "{'role': 'follower', 'leader': 'b', 'connected': [" + connected + "], 'reason': '" + reason + "'}";
+        String view = "{'role': 'follower', 'leader': 'b', 'cause': 'none', 'connected': [" + connected
+                + "], 'reason': '" + reason + "'}";
         answers.put("/ui/nodes/a", new Answer(200, view));
     }
 
@@ -125,19 +133,12 @@ class HttpCommandsIT {
     }
 
     @Test
-    void serverOfAnEarlierReleaseMakesNoBackupAndIsNotTrustedWithSnapshots() {
-        assertFails(run("backup", directory.resolve("backup.raft")), "earlier release");
-        assertThat(directory).isEmptyDirectory();
-
+    void staleSnapshotFailsUnlessItIsComplete() {
         answers.put("/snapshot", new Answer(200, "up to entry 7@2, 8 bytes"));
-        answers.put("/health/serving", new Answer(503, "a was removed"));
-        assertFails(run("snapshot", "take"), "a was removed");
         assertThat(run("snapshot", "take", "--stale").exitCode()).isZero();
 
-        answers.put("/health/serving", new Answer(200, "serving"));
-        assertThat(run("snapshot", "take").exitCode()).isZero();
-        answers.put("/snapshot", new Answer(200, "it is being written: see GET /status"));
-        assertFails(run("snapshot", "take"), "not complete");
+        answers.put("/snapshot", new Answer(202, "it is being written: see GET /status"));
+        assertFails(run("snapshot", "take", "--stale"), "not complete");
     }
 
     @Test
@@ -155,23 +156,25 @@ class HttpCommandsIT {
         answers.put("/backup", new Answer(503, "a is behind"));
 
         assertFails(run("snapshot", "take"), "--stale");
+        assertFails(run("backup", directory.resolve("backup.raft")), "a is behind");
+        assertThat(directory).isEmptyDirectory();
     }
 
     @Test
     void mixedVersionsChangeOnlyTheEndOfTheHeading() {
         answers.put("/ui/nodes/a", new Answer(200, "{'role': 'follower', 'term': 1}"));
-        answers.put("/ui/nodes/b", new Answer(200, "{'role': 'leader', 'term': 1, 'version': '0.4.0'}"));
+        answers.put("/ui/nodes/b", new Answer(200, "{'role': 'leader', 'term': 1, 'version': '0.9.0'}"));
 
         assertThat(run("status").output().lines())
                 .containsExactly(
                         "NODE  ROLE      TERM  COMMITTED  APPLIED  CONNECTED TO  PROBLEM"
-                                + "  (RaftKit 0.4.0/?, cluster ?, features ? of ?, application ? of ?)",
+                                + "  (RaftKit 0.9.0/?, cluster ?, features ? of ?, application ? of ?)",
                         "a     follower  1     -          -",
                         "b     leader    1     -          -");
     }
 
     private void versions(String id, int runs, int declared, boolean isHeld) {
-        String view = "{'role': 'leader', 'version': '0.4.0', 'clusterId': null, 'applicationVersion': 1,"
+        String view = "{'role': 'leader', 'version': '0.9.0', 'clusterId': null, 'applicationVersion': 1,"
                 + " 'supportedApplicationVersion': " + runs + ", 'declaredApplicationVersion': " + declared
                 + ", 'awaitsConfirmation': " + isHeld + "}";
         answers.put("/ui/nodes/" + id, new Answer(200, view));
@@ -189,7 +192,7 @@ class HttpCommandsIT {
         assertThat(run("status").output().lines())
                 .containsSequence(
                         "NODE  RUNS  IN FORCE  HOLDS BACK APPLICATION VERSION 2",
-                        "a     ?     1         unknown: not asked, or RaftKit before 0.4.0",
+                        "a     ?     1         unknown: not asked",
                         "b     2     1         no",
                         "c     1     1         runs an older version",
                         "d     2     1         has not caught up",
@@ -203,20 +206,12 @@ class HttpCommandsIT {
     void confirmationFailsUnlessTheVersionIsInForce() {
         answers.put("/members/version/2/confirm", new Answer(202, "not in force yet"));
         assertFails(run("version", "confirm", 2), "not in force yet");
-        answers.put("/members/version/2/confirm", new Answer(400, "no id of a node"));
-        assertFails(run("version", "confirm", 2), "needs RaftKit 0.4.0");
     }
 
     @Test
-    void codeOfAFailureDecidesAndItsTextOnlyIfThereIsNone() {
-        answers.put("/members", new Answer(404, "there is no /members on a host of groups"));
-        assertFails(run("member", "list"), "--group");
+    void hostThatNeedsAGroupIsRecognisedByItsCode() {
+        answers.put("/members", new Answer(404, "there is no /members", "group_needed"));
 
-        server.createContext("/members", exchange -> {
-            exchange.getResponseHeaders().add("Raftkit-Failure", "group_needed");
-            exchange.sendResponseHeaders(404, -1);
-            exchange.close();
-        });
         assertFails(run("member", "list"), "--group");
     }
 }

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 /**
  * An administrative operation on many groups, created by {@link RemoteHosts}. Nothing happens until it is
  * {@linkplain #run run}. It runs in this client and stores nothing: after an interruption, run it again, from any
- * client. Run one job at a time. The hosts must run 0.4.0 or later.
+ * client. Run one job at a time.
  *
  * <p>The futures of {@link #plan} and {@link #run} fail with {@code InvalidRequestException} if the request is invalid
  * for the current hosts and groups, and with {@code UnreachableException} if a host does not answer at the start.

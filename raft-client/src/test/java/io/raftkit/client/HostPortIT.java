@@ -13,7 +13,6 @@ import io.raftkit.client.protocol.ClientHandshake.Hello;
 import io.raftkit.client.protocol.Failure;
 import io.raftkit.client.protocol.Frame;
 import io.raftkit.client.protocol.Frame.Kind;
-import io.raftkit.fixtures.Counter;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.GroupId;
@@ -40,12 +39,12 @@ class HostPortIT {
         private final Socket socket =
                 new Socket(InetAddress.getLoopbackAddress(), hosts.port("n1").port());
         private final DataInputStream source = new DataInputStream(socket.getInputStream());
-        private final boolean hasGroups;
+
         final ClientHandshake.Response response;
 
         Connection(int revision) throws IOException, ProtocolViolationException {
             socket.setSoTimeout(60_000);
-            hasGroups = revision >= ClientHandshake.GROUPS_REVISION;
+
             Bytes hello = ClientHandshake.encode(new Hello(NodeId.of("n1"), ClusterId.NONE, "", revision));
             new DataOutputStream(socket.getOutputStream()).writeInt(hello.length());
             hello.writeTo(socket.getOutputStream());
@@ -55,7 +54,7 @@ class HostPortIT {
         void send(String group, Kind kind, long number, Bytes body) throws IOException {
             Frame frame = new Frame(kind, number, 0, kind == Kind.READ ? LOCAL : "", body);
             EmbeddedChannel encoder = new EmbeddedChannel();
-            Frame.append(encoder, hasGroups ? Frame.prefix(group) : Bytes.EMPTY, List.of(frame));
+            Frame.append(encoder, Frame.prefix(group), List.of(frame));
             encoder.flushOutbound();
             ByteBuf encoded = encoder.readOutbound();
             socket.getOutputStream().write(ByteBufUtil.getBytes(encoded));
@@ -66,8 +65,7 @@ class HostPortIT {
         Frame receive(long number) throws IOException, ProtocolViolationException {
             while (true) {
                 Bytes encoded = Bytes.wrap(source.readNBytes(source.readInt()));
-                Frame frame =
-                        encoded.isEmpty() ? null : Frame.decode(hasGroups ? Frame.withoutGroup(encoded) : encoded);
+                Frame frame = encoded.isEmpty() ? null : Frame.decode(Frame.withoutGroup(encoded));
                 if (frame != null && frame.number() == number) {
                     return frame;
                 }
@@ -90,17 +88,12 @@ class HostPortIT {
     }
 
     @Test
-    void clientsOfProtocol1ReachTheGroupDefault() throws Exception {
-        try (Connection early = new Connection(ClientHandshake.FIRST_REVISION)) {
-            assertThat(early.response.toString()).contains("this host has no group default");
-        }
-        hosts.create("default", "n1");
-        get(session("default").propose(Bytes.utf8("add")));
-        for (int revision : List.of(ClientHandshake.FIRST_REVISION, ClientHandshake.REVISION)) {
-            try (Connection released = new Connection(revision)) {
-                released.send("", Kind.READ, 1, Bytes.EMPTY);
-                assertThat(Counter.countIn(released.receive(1).body())).isEqualTo(1);
-            }
+    void aClientThatOffersOnlyProtocol1IsToldToUpgrade() throws Exception {
+        try (Connection client = new Connection(ClientHandshake.REVISION)) {
+            assertThat(client.response)
+                    .isInstanceOfSatisfying(
+                            ClientHandshake.Refusal.class,
+                            refusal -> assertThat(refusal.reason()).contains("upgrade it"));
         }
     }
 
@@ -140,18 +133,16 @@ class HostPortIT {
     }
 
     @Test
-    void anOldClientGetsNoStatusWhileItsQueryIsExecuted() throws Exception {
+    void theStatusNamesAQueryWhileItIsExecuted() throws Exception {
         hosts.create("orders", "n1");
         try (Connection client = new Connection(ClientHandshake.GROUPS_REVISION)) {
             client.send("orders", Kind.ATTACH, 1, Bytes.EMPTY);
             client.send("orders", Kind.READ, 2, ServedHosts.HANG);
             hosts.awaitHanging();
             client.send("orders", Kind.STATUS, 3, Bytes.EMPTY);
-            client.send("unknown", Kind.STATUS, 4, Bytes.EMPTY);
-            assertThat(client.receive(4).kind()).isEqualTo(Kind.FAILURE);
-            hosts.release();
 
-            assertThat(client.receive(3).kind()).isEqualTo(Kind.ANSWER);
+            assertThat(client.receive(3).text()).isEqualTo("executing 2 ");
+            hosts.release();
         }
     }
 }

@@ -92,7 +92,8 @@ class PortThreadsIT {
 
     private boolean isWelcome(RawClient raw) {
         try {
-            return raw.greet(new Hello(NodeId.of(leader), ClusterId.NONE, TOKEN)) instanceof ClientHandshake.Welcome;
+            return raw.greet(new Hello(NodeId.of(leader), ClusterId.NONE, TOKEN, ClientHandshake.GROUPS_REVISION))
+                    instanceof ClientHandshake.Welcome;
         } catch (IOException closed) {
             return false;
         } catch (Exception e) {

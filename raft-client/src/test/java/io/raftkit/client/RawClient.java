@@ -58,7 +58,7 @@ final class RawClient implements AutoCloseable {
     /** The next frame that answers a request. */
     Frame receiveReply() throws Exception {
         Frame frame = receive();
-        while (frame.kind() == Kind.LEADER) {
+        while (frame.kind() == Kind.LEADER || frame.kind() == Kind.SERVERS) {
             frame = receive();
         }
         return frame;

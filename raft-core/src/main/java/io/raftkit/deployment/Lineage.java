@@ -8,7 +8,7 @@ import java.util.UUID;
 
 /**
  * Encodes the ancestry of a recovered or restored cluster in its cluster id. Every replica and client therefore knows
- * the ancestry, even after moves, and earlier releases preserve it.
+ * the ancestry, even after moves.
  *
  * <pre>
  *   high bits   parent 28 | random 20 | UUID version 4 | random 8 | former voters 4

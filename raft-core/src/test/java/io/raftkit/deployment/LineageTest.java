@@ -56,10 +56,7 @@ class LineageTest {
         assertThat(all).filteredOn(id -> Lineage.isRestoredFrom(id, backup(7))).containsExactly(restored);
         assertThat(all).noneMatch(id -> Lineage.isRestoredFrom(id, backup(8)));
         assertThat(all).map(Lineage::formerVoters).containsExactly(0, 0, 1, 1, 0);
-        assertThat(all)
-                .map(id -> id.value().version())
-                .as("as in earlier releases")
-                .containsExactly(0, 3, 4, 4, 3);
+        assertThat(all).map(id -> id.value().version()).containsExactly(0, 3, 4, 4, 3);
     }
 
     @Test

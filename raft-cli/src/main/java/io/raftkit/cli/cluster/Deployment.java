@@ -110,7 +110,7 @@ public final class Deployment {
     private Optional<String> ambiguity(GroupId name) {
         List<SurveyedGroup> all = named(name);
         if (all.size() < 2) {
-            return all.stream().findAny().flatMap(MixedClusters::in);
+            return Optional.empty();
         }
         String clusters = all.stream()
                 .map(group -> (group.cluster().equals(ClusterId.NONE) ? "an unknown one" : group.cluster()) + " on "

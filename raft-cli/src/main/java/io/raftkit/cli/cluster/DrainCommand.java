@@ -80,12 +80,10 @@ public final class DrainCommand implements Callable<Integer> {
     }
 
     /**
-     * Whether this client must plan the moves as a {@code Job}: some host has a zone, and all hosts support jobs. A
-     * host that drains itself does not know the other hosts' zones.
+     * Whether this client must plan the moves as a {@code Job}, because some host has a zone. A host that drains itself
+     * does not know the other hosts' zones.
      */
     private static boolean needsPlanner(Survey survey) {
-        return survey.withoutSteps().isEmpty()
-                && survey.hosts().values().stream()
-                        .anyMatch(each -> !each.zone().isEmpty());
+        return survey.hosts().values().stream().anyMatch(each -> !each.zone().isEmpty());
     }
 }

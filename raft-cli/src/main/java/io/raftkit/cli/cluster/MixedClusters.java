@@ -1,12 +1,7 @@
 package io.raftkit.cli.cluster;
 
-import io.raftkit.client.jobs.SurveyedGroup;
-import io.raftkit.deployment.ReplicaFacts;
-import io.raftkit.model.NodeId;
-import io.raftkit.model.ServerRole;
 import io.raftkit.phrases.Phrase;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,27 +34,10 @@ final class MixedClusters {
                 .ifPresent(cluster -> byCluster
                         .computeIfAbsent(cluster, any -> new ArrayList<>())
                         .add(id)));
-        return problem(byCluster.entrySet().stream()
+        List<String> clusters = byCluster.entrySet().stream()
                 .map(each -> String.join(", ", each.getValue()) + " to " + each.getKey())
-                .toList());
-    }
+                .toList();
 
-    /**
-     * Describes the problem if a group has leaders whose members do not overlap; otherwise empty. Compares members
-     * because hosts before 0.4.0 report no cluster id.
-     */
-    static Optional<String> in(SurveyedGroup group) {
-        List<List<NodeId>> clusters = new ArrayList<>();
-        for (ReplicaFacts replica : group.replicas().values()) {
-            if (replica.is(ServerRole.LEADER)
-                    && clusters.stream().allMatch(other -> Collections.disjoint(other, replica.members()))) {
-                clusters.add(replica.members());
-            }
-        }
-        return problem(clusters.stream().map(Deployment::names).toList());
-    }
-
-    private static Optional<String> problem(List<String> clusters) {
         return clusters.size() < 2
                 ? Optional.empty()
                 : Optional.of("the servers belong to different clusters: " + String.join("; ", clusters)

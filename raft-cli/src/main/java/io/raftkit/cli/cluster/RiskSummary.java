@@ -16,7 +16,7 @@ final class RiskSummary {
 
     private RiskSummary() {}
 
-    /** The risks in a server's JSON status. Servers older than 0.4.0 report none. */
+    /** The risks in a server's JSON status.  */
     static List<Risk> parse(JsonNode document) {
         List<Risk> risks = new ArrayList<>();
         for (JsonNode risk : document.path("risks")) {

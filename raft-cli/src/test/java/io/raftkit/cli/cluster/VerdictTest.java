@@ -1,10 +1,7 @@
 package io.raftkit.cli.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkit.client.HostReport;
-import io.raftkit.client.admin.EarlierHosts;
 import io.raftkit.client.jobs.Survey;
 import io.raftkit.client.verdict.NodeViews;
 import io.raftkit.client.verdict.Report;
@@ -18,14 +15,10 @@ import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
-import io.raftkit.model.ServerRole;
 import io.raftkit.model.Suffrage;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -63,34 +56,6 @@ class VerdictTest {
                 .orElse("");
     }
 
-    /** Hosts before 0.4.0, where a leads, b and c follow, and d observes. */
-    private static Map<String, Verdict> earlierHosts(String problemOfC) {
-        List<NodeId> ids = Stream.of("a", "b", "c", "d").map(NodeId::of).toList();
-        List<ServerRole> roles =
-                List.of(ServerRole.LEADER, ServerRole.FOLLOWER, ServerRole.FOLLOWER, ServerRole.LEARNER);
-        List<HostFacts> hosts = new ArrayList<>();
-        for (int i = 0; i < ids.size(); i++) {
-            var replica =
-                    new HostReport.Replica(GroupId.of("g"), roles.get(i), ids.get(0), ids, i == 2 ? problemOfC : "");
-            hosts.add(EarlierHosts.facts(new HostReport(ids.get(i), "h:1", List.of(replica), "")));
-        }
-        return Survey.of(hosts, Map.of()).verdicts();
-    }
-
-    @Test
-    void anObserverOnEarlierHostsIsNoMissingVoter() {
-        assertThat(earlierHosts("").values()).map(Verdict::toleratedFailures).containsExactly(OptionalInt.of(1));
-    }
-
-    @Test
-    void withEarlierHostsTheCheckWaitsUntilALagWouldShow() {
-        AtomicLong millis = new AtomicLong();
-
-        assertThatThrownBy(() -> StopCheck.check(
-                        NodeId.of("b"), millis::addAndGet, () -> earlierHosts(millis.get() < 4000 ? "" : "behind")))
-                .hasMessageContaining("in trouble: c)");
-    }
-
     @Test
     void aLeaderIsNeededWhileItsFollowersCannotReachEachOther() {
         Map<NodeId, Report> reports = reports("a", "b", "c");
@@ -105,7 +70,12 @@ class VerdictTest {
     void membersThatCannotBeAskedCountInTheStatusButAllowNoStop() {
         Members members = new Members(null, 1, voters("a", "b", "c").members(), List.of());
         Map<String, ServerView> views = Map.of(
-                "a", ServerView.parse(Cluster.JSON.createObjectNode().put("leader", "b")),
+                "a",
+                        ServerView.parse(Cluster.JSON
+                                .createObjectNode()
+                                .put("leader", "b")
+                                .put("cause", "none")
+                                .put("term", 1)),
                 "b", new ServerView("leader", "", List.of("a"), "a", null),
                 "c", ServerView.silent("no answer"));
 
@@ -147,7 +117,8 @@ class VerdictTest {
                 configuration.members().stream().map(each -> each.id().value()).toList();
         Map<String, ServerView> views = new TreeMap<>();
         for (String id : ids) {
-            Map<String, Object> view = new TreeMap<>(Map.of("leader", "a", "connected", ids, "version", "0.6.0"));
+            Map<String, Object> view =
+                    new TreeMap<>(Map.of("leader", "a", "connected", ids, "version", "0.9.0", "cause", "none"));
             if (id.equals(ids.get(ids.size() - 1))) {
                 view.putAll(ofLast);
             }
@@ -204,11 +175,9 @@ class VerdictTest {
     }
 
     @Test
-    void votersAreReadFromTheBracketsOnlyWithoutTheField() {
-        Map<String, Object> leader = new TreeMap<>(Map.of("role", "leader", "members", List.of("a", "b (learner)")));
-        assertThat(overHttp(voters("a"), leader).toleratedFailures()).hasValue(0);
-
-        leader.put("members", List.of("a", "b"));
+    void verdictIsUnknownWhileTheLeaderReportsOtherVoters() {
+        Map<String, Object> leader =
+                new TreeMap<>(Map.of("role", "leader", "members", List.of("a", "b"), "voters", List.of("a", "b")));
         assertThat(overHttp(voters("a"), leader).text()).contains("different voters");
 
         leader.put("voters", List.of("a"));
@@ -242,9 +211,9 @@ class VerdictTest {
 
     @Test
     void aDifferenceWithoutAnOutvotedReplicaRefusesNothing() {
-        assertThat(Verdict.objectionToStop(A, earlierHosts(DIFFERENCE), name -> 0))
+        assertThat(objectionToB(Map.of("reason", DIFFERENCE, "cause", "replicas_differ")))
                 .isEmpty();
-        assertThat(Verdict.objectionToStop(A, earlierHosts(OUTVOTED), name -> 0).orElseThrow())
+        assertThat(objectionToB(Map.of("reason", OUTVOTED, "cause", "replicas_differ", "outvoted", true)))
                 .contains("outvoted");
     }
 
@@ -262,7 +231,7 @@ class VerdictTest {
         var host = new HostFacts(Endpoint.parse("a=a:1"), "", false, 1, List.of(stopped));
         Map<String, Verdict> all =
                 new TreeMap<>(Survey.of(List.of(host), Map.of()).verdicts());
-        all.putAll(earlierHosts(""));
+        all.put("g", working(voters("a", "b", "c"), "a", "b", "c"));
 
         assertThat(Verdict.weakest(all).orElseThrow().getValue().kind()).isEqualTo(Verdict.Kind.NO_MAJORITY);
         assertThat(Verdict.objectionToStop(A, all, name -> 0)).isEmpty();

@@ -87,7 +87,7 @@ public enum FailureCode {
         return failure;
     }
 
-    /** The code that {@link #mark} has attached to a failure, if any. Servers before 0.4.0 send none. */
+    /** The code that {@link #mark} has attached to a failure, if any. */
     public static Optional<FailureCode> given(Throwable failure) {
         return Stream.of(cause(failure).getSuppressed())
                 .filter(Mark.class::isInstance)

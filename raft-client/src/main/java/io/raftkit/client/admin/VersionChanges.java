@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Serves an operator's request to confirm an application version, so that it becomes active. Works at any member. */
 public record VersionChanges(RaftNode node) {
-    /** A prefix of the version that requests only a {@link #check}. Servers of 0.4.0 reject it as not a number. */
+    /** A prefix of the version that requests only a {@link #check}. */
     public static final String DRY_RUN = "check-";
 
     /** How long a request waits for the activation. Shorter than client timeouts. */

@@ -72,7 +72,7 @@ public final class Servers {
 
     /**
      * Whether the client has neither a timer nor traffic for this group while no answer is due. Only the group
-     * {@code default} may be served by standalone nodes and by earlier releases, which the client has to watch itself.
+     * {@code default} may be served by standalone nodes, which the client has to watch itself.
      */
     boolean isQuietWhenIdle() {
         return !group.equals(GroupId.DEFAULT.value());

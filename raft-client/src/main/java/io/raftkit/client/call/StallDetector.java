@@ -229,7 +229,7 @@ final class StallDetector {
         void answered(Frame reply) {
             probes.remove(server);
             server.executes(reply.text());
-            NodeStatus status = ServerReports.decode(reply.body()).status();
+            NodeStatus status = ServerReports.decode(reply.body()).report().status();
             // A probe that had to wait for its connection, and was only sent in this round, counts for this round.
             (checksWaited <= checksSinceRound ? reports : round).put(server, status);
             if (server.isUsable() && hasLeader(status)) {

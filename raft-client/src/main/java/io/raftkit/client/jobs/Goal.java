@@ -21,7 +21,7 @@ public interface Goal {
      */
     default void check(Survey survey) {}
 
-    /** Whether all hosts must answer and support job steps. If false, hosts may be down or older than 0.4.0. */
+    /** Whether all hosts must answer. */
     default boolean needsAllHosts() {
         return true;
     }

@@ -76,10 +76,7 @@ public record JoinGroups(Map<GroupId, List<NodeId>> joining, Set<GroupId> withou
         }
     }
 
-    /**
-     * Whether the replica really votes. The configuration alone does not show this: a voter may have lost its data, and
-     * hosts before 0.4.0 report all members as voters.
-     */
+    /** Whether the replica really votes. The configuration alone does not show this: it may have lost its data. */
     private static boolean votes(ReplicaFacts replica, NodeId host, Configuration members) {
         return (replica.is(ServerRole.FOLLOWER) || replica.is(ServerRole.LEADER))
                 && members.isVoter(host)

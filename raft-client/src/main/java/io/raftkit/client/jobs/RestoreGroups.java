@@ -106,7 +106,7 @@ public record RestoreGroups(
     }
 
     /** The error for restoring a backup under the name of an existing group. */
-    public static InvalidRequestException exists(GroupId name) {
+    private static InvalidRequestException exists(GroupId name) {
         return refusal(
                 "group " + name + " exists: remove it, restore it under another name, or leave it out with --missing");
     }
@@ -237,7 +237,7 @@ public record RestoreGroups(
     }
 
     /** The sorted voters in the backup of a group. */
-    public List<NodeId> formerVoters(GroupId name) {
+    private List<NodeId> formerVoters(GroupId name) {
         return backup(name).metadata().configuration().voters().stream()
                 .sorted()
                 .toList();

@@ -95,14 +95,13 @@ final class PeerPorts implements Function<String, OtherHosts>, AutoCloseable {
         };
     }
 
-    /** Asks a host for a group's members. Filters the reply, because a host before 0.4.0 reports all its groups. */
+    /** Asks a host for a group's members. The reply lists only that group. */
     private CompletableFuture<List<NodeId>> ask(Key key, NodeId host, GroupId group) {
         Calls calls = connections(key).calls(Frame.HOST);
         Frame request = new Frame(Kind.GROUPS, 0, 0, group.value(), Bytes.EMPTY);
         return new SingleCall<>(calls, request, calls.servers().get(host), reply -> HostReports.decode(reply.body()))
                 .send()
                 .thenApply(report -> report.replicas().stream()
-                        .filter(replica -> replica.group().equals(group))
                         .findAny()
                         .orElseThrow(() -> HostOperations.noGroup(host, group))
                         .members());

@@ -18,9 +18,7 @@ import java.util.function.Consumer;
  * The backups that one client is reading. Runs on the loop of its connection.
  *
  * <p>Their requests are of the kind {@link Kind#SNAPSHOT}, with a text such as {@link Requests#BEGIN_BACKUP} and a
- * {@code value} that identifies the backup. A server of an earlier release would close the connection on an unknown
- * frame kind. With this encoding, it ignores the text and sends an empty answer, from which the client can tell that
- * the server is too old.
+ * {@code value} that identifies the backup.
  */
 final class ServedBackups {
 

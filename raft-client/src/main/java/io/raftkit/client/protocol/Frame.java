@@ -35,9 +35,7 @@ public record Frame(Kind kind, long number, long value, String text, Bytes body)
         READ(2),
         /**
          * Asks for the events after the index {@code value}. The text selects the state machines:
-         * {@link Frame#EVENTS_OF_FIRST} or {@link Frame#EVENTS_OF_ALL}. Clients of earlier releases send no text, and
-         * servers of those releases ignore it: the reply then has the events of all state machines, with name prefixes
-         * in the format of those releases.
+         * {@link Frame#EVENTS_OF_FIRST} or {@link Frame#EVENTS_OF_ALL}.
          */
         EVENTS(3),
         /** The client no longer waits for the reply to the request with this number. */

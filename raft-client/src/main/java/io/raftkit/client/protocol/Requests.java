@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The frames that ask for each {@link Operation}. A server of an earlier release closes the connection on a new kind of
- * frame, so new operations share a kind, and the first word of the text tells them apart. The rest is an argument.
+ * The frames that ask for each {@link Operation}. A server closes the connection on an unknown kind of frame, so
+ * operations share a kind, and the first word of the text tells them apart. The rest is an argument.
  */
 public final class Requests {
     /** The text of a {@link Kind#SNAPSHOT} frame that requests a new backup, with the frame's value as its id. */

@@ -3,7 +3,6 @@ package io.raftkit.client.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkit.client.HostReport;
 import io.raftkit.client.jobs.Survey;
 import io.raftkit.client.protocol.Limits;
 import io.raftkit.deployment.HostContext;
@@ -44,7 +43,7 @@ class DeploymentTextTest {
                 N1.id(), ServerRole.FOLLOWER, 1, null, 2, 2, 1, 3, 0, new Configuration(CLUSTER, members), 1);
         return new HostFacts(N1, "", true, 3, List.of(new ReplicaFacts(GROUP, Incarnation.UNKNOWN, status, problem)))
                 .with(new HostContext(
-                        "0.4.0",
+                        "0.9.0",
                         List.of(new Risk(Risk.Kind.SETUP, "~")),
                         List.of(GROUP),
                         List.of(),
@@ -60,13 +59,8 @@ class DeploymentTextTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "problem ~ reportsDifference true, true",
-        "problem ~ cause replicas_differ, true",
-        "problem n3+differs+from+n1+in+the+results+or+events+of+entries+1+to+9, true",
-        "problem n3+is+restoring+a+snapshot, false"
-    })
-    void differenceIsReadFromItsFieldOrFromWhatEarlierHostsSend(String fields, boolean differs) {
+    @CsvSource({"problem ~ reportsDifference true, true", "problem ~ reportsDifference false, false"})
+    void differenceIsReadFromItsField(String fields, boolean differs) {
         String text = "(endpoint n1=h:1 replicas ((group a incarnation 0-0-0-0-2 cluster 0-0-0-0-1 " + fields
                 + ")) context (version 9))";
 
@@ -143,20 +137,5 @@ class DeploymentTextTest {
         assertThatThrownBy(() -> DeploymentText.step(Bytes.utf8(text)))
                 .extracting(FailureCode::of)
                 .isEqualTo(code);
-    }
-
-    @Test
-    void replicaOfAnEarlierHostCountsForTheClusterOfItsName() {
-        NodeId old = NodeId.of("n2");
-        HostReport.Replica replica = new HostReport.Replica(GROUP, ServerRole.LEADER, old, List.of(N1.id(), old), "");
-        Survey survey = Survey.of(
-                List.of(facts(""), EarlierHosts.facts(new HostReport(old, "h:2", List.of(replica), ""))), Map.of());
-
-        assertThat(DeploymentText.survey(DeploymentText.encode(survey)).withoutSteps())
-                .containsExactly(old);
-        assertThat(survey.groups()).singleElement().satisfies(group -> {
-            assertThat(group.cluster()).isEqualTo(CLUSTER);
-            assertThat(group.leader()).contains(old);
-        });
     }
 }

@@ -135,7 +135,21 @@ final class FakeHosts implements Hosts {
     private ReplicaFacts replica(GroupId group, Member self, Configuration known, @Nullable NodeId leader) {
         ServerRole role = self.id().equals(leader) ? ServerRole.LEADER : ServerRole.FOLLOWER;
         NodeStatus status = new NodeStatus(self.id(), role, 1, leader, index, index, 1, index, 0, known, index);
-        return new ReplicaFacts(group, self.incarnation(), status, "").asSpare(self.suffrage() == Suffrage.LEARNER);
+        return new ReplicaFacts(
+                group,
+                self.incarnation(),
+                status,
+                "",
+                known.clusterId(),
+                List.of(),
+                0,
+                self.suffrage() == Suffrage.LEARNER,
+                false,
+                "none",
+                false,
+                false,
+                null,
+                false);
     }
 
     void commit(GroupId group, Configuration next) {

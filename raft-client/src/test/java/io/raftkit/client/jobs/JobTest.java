@@ -3,8 +3,6 @@ package io.raftkit.client.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkit.client.HostReport;
-import io.raftkit.client.admin.EarlierHosts;
 import io.raftkit.deployment.Lineage;
 import io.raftkit.deployment.ReplicaFacts;
 import io.raftkit.deployment.Step;
@@ -18,10 +16,8 @@ import io.raftkit.model.NodeStatus;
 import io.raftkit.model.ServerRole;
 import io.raftkit.model.Suffrage;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
@@ -112,7 +108,7 @@ class JobTest {
     }
 
     @Test
-    void longMoveIsReportedAndEndsIfItsTargetStaysTooOld() {
+    void longMoveIsReportedWithTheProblemOfItsTarget() {
         answerMoves(move -> move.group().equals(FIRST), new CompletableFuture<>());
         NodeId target = hosts.add("");
         CompletableFuture<?> job = hosts.start(new DrainHost(N1, List.of(target)), 1000);
@@ -124,24 +120,7 @@ class JobTest {
         hosts.disk(target).put(FIRST, new ReplicaFacts(FIRST, Incarnation.UNKNOWN, null, problem));
         hosts.nextReport.complete(null);
         assertThat(job).isNotDone();
-        hosts.nextReport.complete(null);
-
-        assertThatThrownBy(() -> job.getNow(null)).hasMessageContaining(problem);
-    }
-
-    @Test
-    void creationAndJoinEndOnHostsOfAnEarlierRelease() {
-        Goal join = new JoinGroups(Map.of(FIRST, List.of(N2)), Set.of());
-        for (ServerRole role : List.of(ServerRole.LEARNER, ServerRole.FOLLOWER)) {
-            var replica = new HostReport.Replica(FIRST, role, N1, List.of(N1, N2), "");
-            Survey survey =
-                    Survey.of(List.of(EarlierHosts.facts(new HostReport(N2, "n2:1", List.of(replica), ""))), Map.of());
-            for (Goal goal : List.of(join, CreateGroups.serving(FIRST))) {
-                Plan plan = goal.plan(new Job(hosts, goal).complete(survey), List.of());
-                assertThat(plan.obstacles()).isEmpty();
-                assertThat(plan.waits()).hasSize(goal.equals(join) && role == ServerRole.LEARNER ? 1 : 0);
-            }
-        }
+        assertThat(hosts.lines).last().asString().contains(problem);
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.raftkit.client.AcceptedTokens;
 import io.raftkit.client.access.AccessPolicy;
 import io.raftkit.client.access.AuditLog;
 import io.raftkit.client.access.Role;
+import io.raftkit.client.protocol.ClientHandshake;
 import io.raftkit.client.protocol.ClientHandshake.Hello;
 import io.raftkit.client.protocol.Frame;
 import io.raftkit.model.Bytes;
@@ -42,7 +43,7 @@ class ClientAuthorizerTest {
     private static boolean admits(ClientAuthorizer authorizer, String token, int port) {
         InetSocketAddress client = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
         return authorizer
-                .refusal(new Hello(N1, ClusterId.NONE, token), ClusterId.NONE, client)
+                .refusal(new Hello(N1, ClusterId.NONE, token, ClientHandshake.GROUPS_REVISION), ClusterId.NONE, client)
                 .isEmpty();
     }
 

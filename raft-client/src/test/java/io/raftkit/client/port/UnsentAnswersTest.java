@@ -108,7 +108,8 @@ class UnsentAnswersTest {
             channel.freezeTime();
             channel.config().setAllocator(new LimitedAllocator());
             loop.add(channel);
-            Bytes hello = ClientHandshake.encode(new ClientHandshake.Hello(node.id(), ClusterId.NONE, ""));
+            Bytes hello = ClientHandshake.encode(
+                    new ClientHandshake.Hello(node.id(), ClusterId.NONE, "", ClientHandshake.GROUPS_REVISION));
             channel.writeInbound(FrameWriter.frame(channel.alloc(), hello));
             isGreeted = true;
         }

@@ -52,9 +52,9 @@ class ClientProtocolTest {
     }
 
     @Test
-    void theRevisionIsAppendedToTheHandshakeOfTheFirstOne() throws Exception {
-        for (int revision = 0; revision <= 1; revision++) {
-            String end = revision == 0 ? "" : "01";
+    void theHandshakeEndsWithTheRevision() throws Exception {
+        for (int revision = 1; revision <= 3; revision++) {
+            String end = "0" + revision;
             Hello hello = new Hello(NodeId.of("n1"), CLUSTER, "t", revision);
             Welcome welcome = new Welcome(CLUSTER, 64 << 20, revision);
             assertThat(hex(ClientHandshake.encode(hello))).isEqualTo(HELLO + end);
@@ -146,13 +146,12 @@ class ClientProtocolTest {
     }
 
     @Test
-    void failureOfAnOperationAppendsItsLabelWhichEarlierReleasesLack() {
+    void failureOfAnOperationAppendsItsLabel() {
         Frame reply = Failure.ofOperation(3, FailureCode.NO_GROUP.failure("x"));
-        Frame earlier = new Frame(Kind.FAILURE, 3, 0, "x", bytes("03"));
+        Frame unlabelled = new Frame(Kind.FAILURE, 3, 0, "x", bytes("03"));
 
         assertThat(reply.body()).isEqualTo(Bytes.utf8("\3no_group"));
-        assertThat(Failure.isOfEarlierRelease(Failure.decode(reply, 0))).isFalse();
-        assertThat(Failure.isOfEarlierRelease(Failure.decode(earlier, 0))).isTrue();
+        assertThat(FailureCode.given(Failure.decode(unlabelled, 0))).isEmpty();
         assertThat(Stream.of(FailureCode.values()).map(FailureCode::label).collect(Collectors.joining(" ")))
                 .isEqualTo("invalid not_allowed no_group no_member group_needed group_exists member_exists not_lost"
                         + " conflict not_restored unsupported not_running no_address unavailable under_way failed");

@@ -53,8 +53,8 @@ public final class CodedResponses {
     }
 
     /**
-     * Returns the body of another host's successful response, or throws the failure that the response reports. A host
-     * before 0.4.0 sends no failure code, so the code is then derived from the HTTP status.
+     * Returns the body of another host's successful response, or throws the failure that the response reports. If the
+     * response has no failure code, such as the refusal of a token, the code is derived from the HTTP status.
      */
     public static Bytes bodyOf(HttpResponse answer) {
         if (answer.status() / 100 == 2) {

@@ -48,7 +48,7 @@ function explain(error) {
     : `this server does not answer: ${error.message}`;
 }
 
-/** Whether a node, host or group has a risk that needs an operator. Servers before 0.4.0 name no risks. */
+/** Whether a node, host or group has a risk that needs an operator. */
 const isAtRisk = view => (view?.risks || []).some(risk => risk.alarm);
 
 /** A paragraph for each risk that the view's reason does not name already. */
