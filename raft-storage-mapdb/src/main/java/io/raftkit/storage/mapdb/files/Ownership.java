@@ -211,7 +211,7 @@ public final class Ownership implements AutoCloseable {
     }
 
     /**
-     * Raises the format in the file {@code identity} durably, if the log is older. Call this before a segment is created.
+     * Durably raises an old format in the file {@code identity}. Call this before a segment is created.
      *
      * @throws NoSpaceException if the file cannot be written; the format has not changed then
      */
