@@ -46,8 +46,7 @@ class MainTest {
                 "server --id 1 --config c --join 2=:6002 --addr :6001 --data d",
                 "server --id 4 --join 1=:6001 --data d",
                 "server --id 4 --addr :6004 --data d",
-                "server --id 1 --config c --data d --tls-cert a --tls-key b",
-                "server --id 1 --config c --data d --plain-text --tls-cert a --tls-key b --tls-trust c",
+                "server --id 0 --config c --data d",
                 "maelstrom --data",
                 "demo --dir",
                 "simulate --seed x",
@@ -110,7 +109,7 @@ class MainTest {
                 .contains("'server'");
         errors.getBuffer().setLength(0);
         assertThat(run("server", "--id", "1", "--confg", "x")).isEqualTo(2);
-        assertThat(errors.toString()).startsWith("error: unknown argument '--confg', similar: '--config'; see ");
+        assertThat(errors.toString()).startsWith("error: there is no setting --confg, but --config");
     }
 
     @Test

@@ -207,6 +207,6 @@ class SecurityTest {
     @Test
     void contradictorySettingsAreRefused() {
         settings.set("openJoin", "true").set("announcedOnly", "true");
-        assertThatThrownBy(this::security).hasMessageContaining("both --open-join and --announced-only");
+        assertThatThrownBy(this::security).hasMessageContaining("both 'openJoin' and 'announcedOnly'");
     }
 }

@@ -6,22 +6,29 @@ import io.raftkit.examples.kv.DiskKeyValueStore;
 import io.raftkit.examples.kv.KeyValueStore;
 import io.raftkit.examples.kv.ReplicatedKeyValues;
 import io.raftkit.examples.kv.RocksKeyValueStore;
-import io.raftkit.model.Levels;
+import io.raftkit.model.RaftConfig;
 import io.raftkit.server.RaftServer;
 import io.raftkit.server.RaftServerBuilder;
+import io.raftkit.server.settings.Settings;
 import io.raftkit.server.setup.BadInputException;
+import io.raftkit.server.setup.ConflictingSettingsException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
+import picocli.CommandLine.IModelTransformer;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Runs one node of the key-value store until it is stopped. */
@@ -32,6 +39,8 @@ import picocli.CommandLine.Spec;
             "Start one process for each node in the cluster file. A new cluster elects its first leader when all nodes",
             "run; from then on a majority is enough. A node that is added later uses --join instead of a cluster file."
         },
+        customSynopsis = "${COMMAND-FULL-NAME} --id=N --data=DIR (--config=FILE | --join=.. --addr=..) [FLAG]...",
+        modelTransformer = ServerCommand.WithSettings.class,
         sortOptions = false,
         footerHeading = "%nThe cluster file is the same for every node:%n",
         footer = {
@@ -86,10 +95,10 @@ public final class ServerCommand implements Callable<Integer> {
         ROCKSDB
     }
 
-    @Option(names = "--id", required = true, paramLabel = "N", description = "The id of this node.")
+    @Option(names = "--id", paramLabel = "N", description = "The id of this node, at least 1.")
     private int id;
 
-    @ArgGroup(multiplicity = "1")
+    @ArgGroup
     private @Nullable Source source;
 
     @Option(
@@ -99,15 +108,11 @@ public final class ServerCommand implements Callable<Integer> {
                     "The address for HTTP clients. Default: as in the cluster file, or port 8000 + id on loopback.")
     private @Nullable String http;
 
-    @Option(
-            names = "--clients",
-            paramLabel = "HOST:PORT",
-            description = "The address for RaftClient. Default: as in the cluster file, or none.")
-    private @Nullable String clients;
+    @Option(names = "--https", description = "HTTP uses TLS too.")
+    private boolean https;
 
     @Option(
             names = "--data",
-            required = true,
             paramLabel = "DIR",
             description = "The data directory of this node alone. It is created if it does not exist.")
     private @Nullable Path data;
@@ -120,38 +125,23 @@ public final class ServerCommand implements Callable<Integer> {
                     + " needs rocksdbjni.jar beside this jar. Default: heap.")
     private StateStorage place = StateStorage.HEAP;
 
-    @Option(
-            names = "--newest-features",
-            paramLabel = "N",
-            description = "The highest feature level that the cluster may begin to use. A lower one keeps a downgrade"
-                    + " possible. Default: ${DEFAULT-VALUE}.")
-    private int newestFeatures = Levels.NEWEST;
+    /** All other flags, which the server's builder parses. */
+    @Parameters(hidden = true)
+    private List<String> settings = new ArrayList<>();
 
-    @Option(
-            names = "--never-bootstrap",
-            description = "With an empty directory, wait for the existing cluster. Set it after the first start.")
-    private boolean neverBootstraps;
-
-    @Option(
-            names = "--keep-voters",
-            paramLabel = "N",
-            description = "The number of voters. Further nodes that join are spares. Default: all vote.")
-    private int keepVoters;
-
-    @Option(
-            names = "--replace-after",
-            paramLabel = "TIME",
-            description = "The silence after which a spare replaces a voter. Default: 5m.")
-    private @Nullable String replaceAfter;
-
-    @Option(
-            names = "--remove-after",
-            paramLabel = "TIME",
-            description = "The silence after which a spare or an observer is removed.")
-    private @Nullable String removeAfter;
-
-    @Mixin
-    private TimingFlags timing = new TimingFlags();
+    /** Lets picocli collect the flags that it does not know, and lists the server's settings in the help. */
+    static final class WithSettings implements IModelTransformer {
+        @Override
+        public CommandSpec transform(CommandSpec command) {
+            command.parser().unmatchedOptionsArePositionalParams(true);
+            command.usageMessage()
+                    .sectionMap()
+                    .put(
+                            UsageMessageSpec.SECTION_KEY_OPTION_LIST,
+                            help -> help.optionList() + "\n" + Settings.list() + "\n");
+            return command;
+        }
+    }
 
     /** The source of the node addresses: the cluster file, or members to join. */
     static final class Source {
@@ -179,33 +169,29 @@ public final class ServerCommand implements Callable<Integer> {
         private String address = "";
     }
 
-    @ArgGroup(exclusive = false)
-    private SecurityFlags security = new SecurityFlags();
-
     @Spec
     private @Nullable CommandSpec spec;
 
     @Override
     public Integer call() throws InterruptedException {
-        if (data == null || spec == null) {
-            throw new IllegalStateException("picocli has not set the required options");
-        }
-        if (newestFeatures < 0 || newestFeatures > Levels.NEWEST) {
-            throw new ParameterException(
-                    spec.commandLine(), "--newest-features must be 0 to " + Levels.NEWEST + ", not " + newestFeatures);
-        }
-        if (id < 1) {
-            throw new ParameterException(spec.commandLine(), "--id must be at least 1, not " + id);
-        }
+        CommandLine command = Objects.requireNonNull(spec).commandLine();
         RaftServer server;
         try {
-            server = builder(spec.commandLine()).start();
+            RaftServerBuilder builder = withFlags(builder().environment(), command);
+            // Not checked by picocli, which would report a misspelt flag as a missing one.
+            if (id < 1 || data == null || source == null) {
+                throw new ParameterException(
+                        command, "a server needs an --id of at least 1, --data, and either --config or --join");
+            }
+            server = builder.start();
+        } catch (ConflictingSettingsException e) {
+            throw new ParameterException(command, String.valueOf(e.getMessage()), e);
         } catch (IllegalArgumentException e) {
             throw new BadInputException(String.valueOf(e.getMessage()), e);
         }
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(server), "shutdown"));
-        String scheme = spec.commandLine().getParseResult().hasMatchedOption("--https") ? "https://" : "http://";
-        PrintWriter out = spec.commandLine().getOut();
+        String scheme = https ? "https://" : "http://";
+        PrintWriter out = command.getOut();
         out.printf(
                 "node %d listens on %s%s, data in %s%n",
                 id,
@@ -217,9 +203,9 @@ public final class ServerCommand implements Callable<Integer> {
         return 0;
     }
 
-    private RaftServerBuilder builder(CommandLine command) {
+    private RaftServerBuilder builder() {
         RaftServerBuilder builder = RaftServer.builder()
-                .config(timing.config(command).toBuilder()
+                .config(RaftConfig.builder()
                         .requestTimeout(READ_LIMIT)
                         .maxCommandBytes(MAX_PAIR_BYTES + MAX_EXTRA_BYTES)
                         .build())
@@ -238,11 +224,20 @@ public final class ServerCommand implements Callable<Integer> {
         if (source != null && source.joining != null && http == null) {
             builder.http(":" + (FIRST_HTTP_PORT + id));
         }
-        return builder.environment()
-                .arguments(command.getParseResult().matchedOptions().stream()
-                        .filter(flag -> !flag.longestName().equals("--state"))
-                        .map(flag -> flag.longestName() + "=" + text(flag.getValue()))
-                        .toArray(String[]::new));
+        return builder;
+    }
+
+    /** The command's own flags come last, so that another name of the same setting cannot override them. */
+    private RaftServerBuilder withFlags(RaftServerBuilder builder, CommandLine command) {
+        String[] own = command.getParseResult().matchedOptions().stream()
+                .filter(flag -> !flag.longestName().equals("--state"))
+                .map(flag -> flag.longestName() + "=" + flag.getValue())
+                .toArray(String[]::new);
+        try {
+            return builder.arguments(settings.toArray(String[]::new)).arguments(own);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(command, String.valueOf(e.getMessage()), e);
+        }
     }
 
     private static DiskKeyValueStore inMapDb(Path directory) {
@@ -251,10 +246,6 @@ public final class ServerCommand implements Callable<Integer> {
                     + " or with an empty data directory");
         }
         return new DiskKeyValueStore(directory);
-    }
-
-    private static String text(Object value) {
-        return value instanceof Duration time ? time.toMillis() + "ms" : value.toString();
     }
 
     /** Closes the server on a termination signal. By default, the JVM would exit with 143 even after a clean stop. */

@@ -5,6 +5,7 @@ import io.raftkit.RaftNodeBuilder;
 import io.raftkit.client.ClientPortOptions;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.RaftConfig;
+import io.raftkit.server.setup.ConflictingSettingsException;
 import io.raftkit.server.setup.Explanation;
 import io.raftkit.server.setup.Spelling;
 import java.time.Duration;
@@ -111,9 +112,8 @@ public final class GivenSettings {
     }
 
     RaftConfig config() {
-        return Settings.OF_NODE
-                .applied(this, find(Settings.CONFIG).orElse(RaftConfig.DEFAULTS).toBuilder())
-                .build();
+        RaftConfig.Builder config = find(Settings.CONFIG).orElse(RaftConfig.DEFAULTS).toBuilder();
+        return ConflictingSettingsException.check(Settings.OF_NODE.applied(this, config)::build);
     }
 
     private void replace(Setting<?> setting) {

@@ -3,6 +3,7 @@ package io.raftkit.server.settings;
 import io.raftkit.memory.MemoryNetwork;
 import io.raftkit.model.Suffrage;
 import io.raftkit.server.setup.ClusterNode;
+import io.raftkit.server.setup.ConflictingSettingsException;
 import io.raftkit.server.setup.PeerSecurity;
 import io.raftkit.server.setup.ServerPlan;
 import io.raftkit.spi.Transport;
@@ -39,7 +40,7 @@ public record NetworkSpec(
                 options.clientAddress(http.toString());
                 given.discard("clientAddress");
             });
-            tcp = peers.applyTo(options).build();
+            tcp = ConflictingSettingsException.check(peers.applyTo(options)::build);
         }
         if (listen != null) {
             peers.requireAllowed(self.id(), listen);

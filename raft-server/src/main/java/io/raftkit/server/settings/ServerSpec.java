@@ -6,6 +6,7 @@ import io.raftkit.model.HostLimits;
 import io.raftkit.model.NodeId;
 import io.raftkit.recovery.Restore;
 import io.raftkit.server.setup.BadInputException;
+import io.raftkit.server.setup.ConflictingSettingsException;
 import io.raftkit.server.setup.ServerPlan;
 import io.raftkit.server.setup.Spelling;
 import io.raftkit.storage.mapdb.MapDbOptions;
@@ -34,11 +35,12 @@ public record ServerSpec(
      * Checks the settings. It reads the files that they name, and changes none.
      *
      * @throws BadInputException if a setting is missing, wrong or not safe
+     * @throws ConflictingSettingsException if settings do not fit together
      */
     public static ServerSpec of(GivenSettings given, Spelling spelling) {
         RemovedSettings.refuseSystemProperties();
         ServerPlan plan = Plans.of(given);
-        SecuritySpec security = SecuritySpec.of(given, plan.self());
+        SecuritySpec security = SecuritySpec.of(given, plan.self(), spelling);
         NetworkSpec network = NetworkSpec.of(given, plan, security.peers());
         ApplicationSpec application = ApplicationSpec.of(given);
         StoreSpec stores = StoreSpec.of(given, plan.self().id());

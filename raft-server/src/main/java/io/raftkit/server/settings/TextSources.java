@@ -67,9 +67,9 @@ public final class TextSources {
             return setting;
         }
         String start = key.substring(0, Math.min(key.length(), 3));
-        List<String> similar = ALL.values().stream()
-                .map(Setting::name)
-                .filter(other -> !start.isEmpty() && key(other).startsWith(start))
+        List<String> similar = ALL.entrySet().stream()
+                .filter(other -> !start.isEmpty() && other.getKey().startsWith(start))
+                .map(other -> other.getValue().name())
                 .map(other -> written.startsWith("--") ? Spelling.FLAGS.of(other) : other)
                 .distinct()
                 .sorted()
