@@ -9,12 +9,8 @@ import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.fixtures.VirtualLoop;
 import io.raftkit.memory.MemoryNetwork;
 import io.raftkit.model.Bytes;
-import io.raftkit.model.Endpoint;
-import io.raftkit.model.GroupId;
-import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Proposal;
-import io.raftkit.model.RaftConfig;
 import io.raftkit.model.RequestId;
 import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.Lifecycle;
@@ -24,7 +20,6 @@ import io.raftkit.runtime.node.NodeSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -49,17 +44,7 @@ class LingerTest {
     }
 
     private Inbox inbox(Duration linger, Duration maxLinger) {
-        NodeSettings settings = new NodeSettings(
-                GroupId.DEFAULT,
-                SELF,
-                List.of(Endpoint.parse("n1=n1")),
-                null,
-                RaftConfig.DEFAULTS,
-                new SplittableRandom(1),
-                false,
-                linger,
-                maxLinger,
-                Levels.NONE);
+        NodeSettings settings = SingleNode.lingering(linger, maxLinger);
         NodeLoops loops = new NodeLoops(loop, new MemoryNetwork().transport(SELF), settings);
         Inbox created = new Inbox(loops, new Lifecycle(settings), new Measurements(settings), settings);
         created.onWork(() -> stepped.addAll(created.take()));

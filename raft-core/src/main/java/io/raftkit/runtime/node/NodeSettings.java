@@ -65,58 +65,6 @@ public record NodeSettings(
         }
     }
 
-    /** The settings of a node that may bootstrap a cluster, without the limits of a host. */
-    public NodeSettings(
-            GroupId group,
-            NodeId self,
-            List<Endpoint> members,
-            @Nullable Suffrage joinAs,
-            RaftConfig config,
-            RandomGenerator random,
-            boolean isNonBlocking,
-            Duration linger,
-            Duration maxLinger,
-            Levels levels) {
-        this(
-                group,
-                self,
-                members,
-                joinAs,
-                config,
-                random,
-                isNonBlocking,
-                linger,
-                maxLinger,
-                levels,
-                Outvoting.BY_STATES,
-                NodeLimits.NONE,
-                false,
-                false,
-                MemberPolicy.NONE,
-                Duration.ZERO);
-    }
-
-    /** The settings of a node whose state machine may block, and that delays no requests. */
-    public NodeSettings(
-            GroupId group,
-            NodeId self,
-            List<Endpoint> members,
-            @Nullable Suffrage joinAs,
-            RaftConfig config,
-            RandomGenerator random) {
-        this(
-                group,
-                self,
-                members,
-                joinAs,
-                config,
-                random,
-                false,
-                Duration.ZERO,
-                Duration.ZERO,
-                new Levels(Levels.NEWEST, 0));
-    }
-
     /** These settings, with no command, batch or piece of a snapshot above {@code bytes}. */
     public NodeSettings withPayloadsUpTo(int bytes) {
         return new NodeSettings(

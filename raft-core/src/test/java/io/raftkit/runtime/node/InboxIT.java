@@ -4,13 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.consensus.Input;
 import io.raftkit.memory.MemoryNetwork;
-import io.raftkit.model.Endpoint;
-import io.raftkit.model.GroupId;
-import io.raftkit.model.NodeId;
-import io.raftkit.model.RaftConfig;
+import io.raftkit.runtime.SingleNode;
 import io.raftkit.runtime.ThreadEventLoops;
 import java.time.Duration;
-import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -25,13 +21,7 @@ class InboxIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     private final ThreadEventLoops loops = new ThreadEventLoops();
-    private final NodeSettings settings = new NodeSettings(
-            GroupId.DEFAULT,
-            NodeId.of("n1"),
-            List.of(Endpoint.parse("n1=n1")),
-            null,
-            RaftConfig.DEFAULTS,
-            new SplittableRandom(1));
+    private final NodeSettings settings = SingleNode.settings();
     private final Inbox inbox = new Inbox(
             new NodeLoops(loops, new MemoryNetwork().transport(settings.self()), settings),
             new Lifecycle(settings),

@@ -5,16 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
-import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
-import io.raftkit.model.RaftConfig;
+import io.raftkit.runtime.SingleNode;
 import io.raftkit.spi.Envelope;
 import io.raftkit.spi.Transport;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -52,13 +50,8 @@ class PeersTest {
     private final RecordingTransport transport = new RecordingTransport();
     private final Peers peers = new Peers(
             transport,
-            new NodeSettings(
-                    GroupId.DEFAULT,
-                    NodeId.of("n1"),
-                    Stream.of("n1=a", "n2=b", "n3=c").map(Endpoint::parse).toList(),
-                    null,
-                    RaftConfig.DEFAULTS,
-                    new SplittableRandom(1)));
+            SingleNode.among(
+                    Stream.of("n1=a", "n2=b", "n3=c").map(Endpoint::parse).toList()));
 
     private static Configuration of(String... endpoints) {
         return new Configuration(

@@ -11,7 +11,6 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
-import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.LogId;
 import io.raftkit.model.Member;
@@ -21,6 +20,7 @@ import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotChunk;
 import io.raftkit.model.SnapshotMetadata;
+import io.raftkit.runtime.SingleNode;
 import io.raftkit.runtime.node.GroupWatch;
 import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.NodeLoops;
@@ -37,7 +37,6 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -118,13 +117,7 @@ class SnapshotReceiverTest {
     }
 
     private SnapshotReceiver started() {
-        NodeSettings settings = new NodeSettings(
-                GroupId.DEFAULT,
-                NodeId.of("n1"),
-                List.of(Endpoint.parse("n1=n1")),
-                null,
-                RaftConfig.DEFAULTS,
-                new SplittableRandom(1));
+        NodeSettings settings = SingleNode.settings();
         NodeLoops loops = new NodeLoops(loop, new MemoryNetwork().transport(settings.self()), settings);
         PreStartServices parts = PreStartServices.create(settings, NodeListener.NONE, loop, GroupWatch.STANDALONE);
         return new SnapshotReceiver(

@@ -6,15 +6,12 @@ import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
-import io.raftkit.model.Endpoint;
-import io.raftkit.model.GroupId;
 import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
-import io.raftkit.model.RaftConfig;
 import io.raftkit.model.ReplicaDifference;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
-import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.SingleNode;
 import io.raftkit.spi.SnapshotStore;
 import java.io.IOException;
 import java.util.List;
@@ -55,15 +52,7 @@ class DivergenceMarkerTest {
     }
 
     private static ConditionTracker startingAt(long index, SnapshotStore store) {
-        ConditionTracker tracker = new ConditionTracker(
-                new NodeSettings(
-                        GroupId.DEFAULT,
-                        N1,
-                        List.of(new Endpoint(N1, "memory:n1")),
-                        null,
-                        RaftConfig.DEFAULTS,
-                        () -> 0),
-                store);
+        ConditionTracker tracker = new ConditionTracker(SingleNode.settings(), store);
         tracker.recover(index);
         return tracker;
     }

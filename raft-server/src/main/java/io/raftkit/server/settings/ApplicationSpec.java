@@ -14,7 +14,7 @@ import io.raftkit.server.setup.BadInputException;
 import io.raftkit.spi.NodeListener;
 import io.raftkit.spi.StateMachine;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -60,43 +60,31 @@ public record ApplicationSpec(
             implements Runs {}
 
     static ApplicationSpec of(GivenSettings given) {
-        // For a standalone node, GivenSettings has already applied the settings that the node's builder has.
         GroupId name = given.get(Settings.GROUP);
-        Optional<Duration> linger = given.find(Settings.LINGER);
-        Optional<Integer> features = given.find(Settings.NEWEST_FEATURES);
-        Optional<Integer> version = given.find(Settings.APPLICATION_VERSION);
-        Optional<Boolean> holds = given.find(Settings.HOLD_VERSION);
-        Optional<Duration> checkpointTimeout = given.find(Settings.CHECKPOINT_TIMEOUT);
-        Optional<Boolean> localCheckpoint = given.find(Settings.LOCAL_CHECKPOINT);
-        Optional<Boolean> outvotes = given.find(Settings.OUTVOTE_REPLICAS);
-        Optional<Integer> keepVoters = given.find(Settings.KEEP_VOTERS);
-        Optional<Duration> replaceAfter = given.find(Settings.REPLACE_AFTER);
-        Optional<Duration> removeAfter = given.find(Settings.REMOVE_AFTER);
+        // Read for a standalone node too, whose builder already has these values, so that they count as effective.
+        List<Consumer<GroupBuilder>> ofGroup = new ArrayList<>();
+        Settings.all().forEach(setting -> forGroup(given, setting).ifPresent(ofGroup::add));
+        given.find(Settings.LOCAL_CHECKPOINT).ifPresent(value -> ofGroup.add(group -> group.localCheckpoint(value)));
         boolean neverBootstraps = !given.get(Settings.IN_MEMORY) && given.get(Settings.NEVER_BOOTSTRAP);
         if (neverBootstraps) {
             given.node().neverBootstrap();
+            ofGroup.add(GroupBuilder::neverBootstrap);
         }
-        Consumer<GroupBuilder> defaults = group -> {
-            if (neverBootstraps) {
-                group.neverBootstrap();
-            }
-            keepVoters.ifPresent(group::keepVoters);
-            replaceAfter.ifPresent(group::replaceAfter);
-            removeAfter.ifPresent(group::removeAfter);
-            holds.ifPresent(group::holdVersion);
-            checkpointTimeout.ifPresent(group::checkpointTimeout);
-            localCheckpoint.ifPresent(group::localCheckpoint);
-            outvotes.ifPresent(group::outvoteReplicas);
-            linger.ifPresent(group::linger);
-            features.ifPresent(group::newestFeatures);
-            version.ifPresent(group::applicationVersion);
-        };
+        Consumer<GroupBuilder> defaults = group -> ofGroup.forEach(setter -> setter.accept(group));
         return new ApplicationSpec(
                 given.has(Settings.GROUPS) ? groups(given, name, defaults, neverBootstraps) : standalone(given),
                 given.config(),
                 given.find(Settings.LISTENER).orElse(List.of()),
                 given.orNull(Settings.ROUTES),
                 given.orNull(Settings.METRICS));
+    }
+
+    /** Applies the given value of a setting to a group; empty if it has no value, or groups do not take it. */
+    private static <T> Optional<Consumer<GroupBuilder>> forGroup(GivenSettings given, Setting<T> setting) {
+        Setting.Setters<T> setters = setting.setters();
+        return setters == null
+                ? Optional.empty()
+                : given.find(setting).map(value -> group -> setters.group().accept(group, value));
     }
 
     private static Standalone standalone(GivenSettings given) {

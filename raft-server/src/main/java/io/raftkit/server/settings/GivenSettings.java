@@ -8,7 +8,6 @@ import io.raftkit.model.RaftConfig;
 import io.raftkit.server.setup.ConflictingSettingsException;
 import io.raftkit.server.setup.Explanation;
 import io.raftkit.server.setup.Spelling;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -62,27 +61,12 @@ public final class GivenSettings {
      * Applies a setting immediately if {@code node(..)} or {@code clientOptions(..)} can set it too, so that the later
      * call wins.
      */
-    private void passOn(Setting<?> setting, Object value) {
-        if (setting.equals(Settings.GROUP)) {
+    private <T> void passOn(Setting<T> setting, T value) {
+        Setting.Setters<T> setters = setting.setters();
+        if (setters != null) {
+            setters.node().accept(node, value);
+        } else if (setting.equals(Settings.GROUP)) {
             node.group((GroupId) value);
-        } else if (setting.equals(Settings.LINGER)) {
-            node.linger((Duration) value);
-        } else if (setting.equals(Settings.NEWEST_FEATURES)) {
-            node.newestFeatures((Integer) value);
-        } else if (setting.equals(Settings.APPLICATION_VERSION)) {
-            node.applicationVersion((Integer) value);
-        } else if (setting.equals(Settings.HOLD_VERSION)) {
-            node.holdVersion((Boolean) value);
-        } else if (setting.equals(Settings.CHECKPOINT_TIMEOUT)) {
-            node.checkpointTimeout((Duration) value);
-        } else if (setting.equals(Settings.OUTVOTE_REPLICAS)) {
-            node.outvoteReplicas((Boolean) value);
-        } else if (setting.equals(Settings.KEEP_VOTERS)) {
-            node.keepVoters((Integer) value);
-        } else if (setting.equals(Settings.REPLACE_AFTER)) {
-            node.replaceAfter((Duration) value);
-        } else if (setting.equals(Settings.REMOVE_AFTER)) {
-            node.removeAfter((Duration) value);
         } else if (setting.equals(Settings.ADVERTISE)) {
             changeClientOptions(options -> options.advertise((String) value));
         }
