@@ -55,6 +55,7 @@ class MainTest {
                 "simulate --clients -1",
                 "simulate --duration 60",
                 "simulate --duration 0s",
+                "simulate --duration 1.5ms",
                 "simulate --duration 1m --faults storm",
                 "simulate --only crash",
                 "demo --color",

@@ -92,6 +92,7 @@ class ServerSettingsTest {
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
         --election-timeot=3s      | there is no setting --election-timeot, but --election-timeout
         --election-timeout=3      | --election-timeout: expected a time such as 500ms
+        --stop-timeout=2562048h   | --stop-timeout: expected a time such as 500ms
         --max-command-bytes=4GiB  | up to 2147483647, not '4GiB'
         --keep=1.5                | expected a whole number
         --plain-text=yes          | expected one of [true, false], not 'yes'

@@ -136,6 +136,8 @@ public final class SimulateCommand implements Callable<Integer> {
                 "--clients must be 0 to " + MAX_CLIENTS + ", not " + clients);
         boolean isPossible = !duration.isZero() && duration.compareTo(MAX_DURATION) <= 0;
         check(spec, isPossible, "--duration must be longer than 0 and at most 30m");
+        boolean isRepeatable = duration.equals(Duration.ofMillis(duration.toMillis())); // see command(..)
+        check(spec, isRepeatable, "--duration must be a whole number of milliseconds");
         try {
             return Simulation.of(seed)
                     .stateMachine(KeyValueStore::new)

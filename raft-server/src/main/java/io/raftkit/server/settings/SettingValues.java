@@ -1,25 +1,24 @@
 package io.raftkit.server.settings;
 
-import java.math.BigDecimal;
+import io.raftkit.server.setup.Amounts;
+import io.raftkit.server.setup.DurationFlag;
+import java.math.BigInteger;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Parses the values of settings. */
 final class SettingValues {
-    private static final Pattern AMOUNT = Pattern.compile("([0-9]{1,19}(?:\\.[0-9]{1,9})?) ?([A-Za-z]*)");
-    private static final Map<String, Long> NANOS =
-            Map.of("us", 1_000L, "ms", 1_000_000L, "s", 1_000_000_000L, "m", 60_000_000_000L, "h", 3_600_000_000_000L);
+    /** A server computes its times in nanoseconds. */
+    private static final Duration LONGEST = Duration.ofNanos(Long.MAX_VALUE);
+
     private static final Map<String, Long> SIZES = Map.of("", 1L, "KiB", 1L << 10, "MiB", 1L << 20, "GiB", 1L << 30);
     private static final Map<Class<?>, String> FORMS =
             Map.of(Duration.class, "TIME", Path.class, "PATH", String[].class, "LIST", Boolean.class, "");
-    private static final String NUMBER = "a whole number such as 1000 or 64MiB, up to ";
 
     private SettingValues() {}
 
@@ -30,11 +29,13 @@ final class SettingValues {
      */
     static Object parse(Class<?> type, String text) {
         if (type == Duration.class) {
-            return Duration.ofNanos(amount(text, NANOS, Long.MAX_VALUE, "a time such as 500ms, 3s or 2m"));
+            return DurationFlag.parse(text)
+                    .filter(time -> time.compareTo(LONGEST) <= 0)
+                    .orElseThrow(() -> malformed("a time such as 500ms, 3s or 2m", text));
         } else if (type == Long.class) {
-            return amount(text, SIZES, Long.MAX_VALUE, NUMBER + Long.MAX_VALUE);
+            return number(text, Long.MAX_VALUE);
         } else if (type == Integer.class) {
-            return (int) amount(text, SIZES, Integer.MAX_VALUE, NUMBER + Integer.MAX_VALUE);
+            return (int) number(text, Integer.MAX_VALUE);
         } else if (type == Double.class) {
             require(text.matches("[0-9]+(\\.[0-9]+)?"), "a number such as 0.05", text);
             return Double.valueOf(text);
@@ -58,18 +59,11 @@ final class SettingValues {
         return Number.class.isAssignableFrom(type) ? "N" : FORMS.getOrDefault(type, "TEXT");
     }
 
-    private static long amount(String text, Map<String, Long> units, long most, String form) {
-        Matcher matcher = AMOUNT.matcher(text);
-        Long unit = matcher.matches() ? units.get(matcher.group(2)) : null;
-        if (unit == null) {
-            throw malformed(form, text);
-        }
-        BigDecimal amount = new BigDecimal(matcher.group(1)).multiply(BigDecimal.valueOf(unit));
-        require(
-                amount.stripTrailingZeros().scale() <= 0 && amount.compareTo(BigDecimal.valueOf(most)) <= 0,
-                form,
-                text);
-        return amount.longValueExact();
+    private static long number(String text, long most) {
+        return Amounts.parse(text, SIZES)
+                .filter(number -> number.compareTo(BigInteger.valueOf(most)) <= 0)
+                .orElseThrow(() -> malformed("a whole number such as 1000 or 64MiB, up to " + most, text))
+                .longValue();
     }
 
     private static Object oneOf(List<?> values, String text) {
