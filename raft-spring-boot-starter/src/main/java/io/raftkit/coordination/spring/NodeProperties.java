@@ -30,8 +30,8 @@ final class NodeProperties {
             Map.of("tlsCert", "tls.certificate", "tlsKey", "tls.key", "tlsTrust", "tls.trust");
 
     /**
-     * How long a non-voting pod may be unresponsive before it is removed. Longer than a pod restart, because a pod that
-     * is rolled back to 0.3.0 cannot rejoin.
+     * How long a non-voting pod may be unresponsive before it is removed. Longer than a pod restart, so that a
+     * restart does not change the members.
      */
     private static final Duration REMOVE_PODS_AFTER = Duration.ofMinutes(5);
 
