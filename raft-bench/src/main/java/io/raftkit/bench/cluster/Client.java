@@ -13,14 +13,6 @@ public interface Client {
      */
     void send(long number, Completion completion);
 
-    /**
-     * Called by the generator when it waits for a request to complete. A client without threads of its own waits for a
-     * response here, and returns true.
-     */
-    default boolean receive() {
-        return false;
-    }
-
     /** A client whose requests are futures. */
     static Client of(LongFunction<? extends CompletableFuture<?>> request) {
         return (number, completion) -> {

@@ -134,8 +134,7 @@ public abstract sealed class LoadGenerator {
     public static void sendEach(Client client, long count, int concurrent) {
         CompletionQueue completed = new CompletionQueue(concurrent);
         for (long number = 0; number < count + concurrent; number++) {
-            Throwable failure =
-                    number < concurrent ? null : await(completed, client).failure();
+            Throwable failure = number < concurrent ? null : await(completed).failure();
             if (failure != null) {
                 throw new IllegalStateException("a request failed, so there is no valid result", failure);
             }
@@ -149,15 +148,8 @@ public abstract sealed class LoadGenerator {
     }
 
     /** Waits until any request in flight completes. */
-    final Request await(CompletionQueue completed) {
-        return await(completed, leader.client());
-    }
-
-    private static Request await(CompletionQueue completed, Client client) {
+    static Request await(CompletionQueue completed) {
         Request request = completed.poll();
-        while (request == null && client.receive()) {
-            request = completed.poll();
-        }
         if (request == null) {
             request = completed.await(System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS));
         }

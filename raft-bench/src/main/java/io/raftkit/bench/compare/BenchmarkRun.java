@@ -83,6 +83,9 @@ final class BenchmarkRun {
             if (scenario.setup().groups() > 0) {
                 requireGroups(library);
             }
+            if (scenario.setup().spread() && !library.servesAtFollowers()) {
+                throw new UsageException(library.name() + " cannot be measured with --spread");
+            }
             if (scenario.setup().tls() && !library.hasTls()) {
                 throw new UsageException(library.name() + " cannot be measured with --tls");
             }

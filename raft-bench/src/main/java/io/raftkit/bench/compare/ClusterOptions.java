@@ -21,7 +21,8 @@ final class ClusterOptions {
             description = "Libraries, separated by commas: raftkit, raftkit-nonblocking, raftkit-no-snapshots,"
                     + " raftkit-on-caller, raftkit-session, raftkit-client, raftkit-disk; whole servers:"
                     + " raftkit-server (bytes), raftkit-json, raftkit-protobuf; the tutorial's bank: raftkit-bank,"
-                    + " raftkit-bank-shared, raftkit-bank-parallel; only with --clients: etcd, echo."
+                    + " raftkit-bank-shared, raftkit-bank-parallel; only with --clients: raftkit-example,"
+                    + " etcd, echo."
                     + " NAME@JAR takes RaftKit from the raft-bench.jar of another build.")
     Names contenders;
 

@@ -46,6 +46,11 @@ final class LoadOptions {
                     + " 0 sends the requests in the leader's JVM.")
     Parser.Numbers clients;
 
+    @Option(
+            names = "--spread",
+            description = "Spreads the remote clients over all servers; only for raftkit-example and etcd.")
+    boolean spread;
+
     @Option(names = "--tls", description = "Connects the members with TLS 1.3; only for RaftKit.")
     boolean tls;
 
@@ -113,7 +118,8 @@ final class LoadOptions {
     }
 
     Setup setup(int roundTripMillis) {
-        return new Setup(processes, tls, roundTripMillis, randomKeys, fill);
+        Setup setup = new Setup(processes, tls, roundTripMillis, randomKeys, fill);
+        return spread ? setup.withSpreadClients() : setup;
     }
 
     /** One copy of the scenario for each value of {@code --clients}. */

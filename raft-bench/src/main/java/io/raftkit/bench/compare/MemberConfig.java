@@ -1,6 +1,8 @@
 package io.raftkit.bench.compare;
 
+import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,12 @@ public record MemberConfig(
     /** A member that is reached directly, in plain text. */
     public MemberConfig(int self, List<Integer> ports, Path directory, ReadLevel reads) {
         this(self, ports, ports.get(self), directory, reads, null);
+    }
+
+    /** A member for linearizable reads that is reached directly. Creates its directory in that of the cluster. */
+    public static MemberConfig in(Path cluster, int self, List<Integer> ports) throws IOException {
+        Path own = Files.createDirectories(cluster.resolve("n" + (self + 1)));
+        return new MemberConfig(self, ports, own, ReadLevel.LINEARIZABLE);
     }
 
     /** The address on which all members listen. */

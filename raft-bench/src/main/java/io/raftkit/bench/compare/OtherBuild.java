@@ -30,7 +30,7 @@ public final class OtherBuild implements RaftLibrary {
     private final String name;
     private final RaftLibrary library;
     private final List<String> jars;
-    private final String version;
+    private final Settings settings;
 
     OtherBuild(String name) {
         this.name = name;
@@ -44,7 +44,8 @@ public final class OtherBuild implements RaftLibrary {
                 throw new UsageException("no file " + jar + " for the contender " + name);
             }
         }
-        this.version = versionIn(jars.get(0));
+        this.settings =
+                settingsOf(jars.get(0), "raft-bench.jar", library.settings().tuning());
     }
 
     /**
@@ -54,8 +55,14 @@ public final class OtherBuild implements RaftLibrary {
         return RaftLibrary.named(contender.split(SEPARATOR, 2)[0]);
     }
 
-    private static String versionIn(String jar) {
-        String advice = ": name the raft-bench.jar of the other build";
+    /** The settings of the RaftKit in a jar. Errors ask for a jar with the {@code expected} name. */
+    public static Settings settingsOf(String jar, String expected, String tuning) {
+        String defaults = "as in that build";
+        return new Settings("RaftKit " + versionIn(jar, expected), defaults, defaults, defaults, tuning);
+    }
+
+    private static String versionIn(String jar, String expected) {
+        String advice = ": name the " + expected + " of the other build";
         try (JarFile file = new JarFile(jar)) {
             Manifest manifest = file.getManifest();
             if (manifest == null || file.getEntry("io/raftkit/RaftNode.class") == null) {
@@ -122,13 +129,7 @@ public final class OtherBuild implements RaftLibrary {
 
     @Override
     public Settings settings() {
-        String defaults = "as in that build";
-        return new Settings(
-                "RaftKit " + version,
-                defaults,
-                defaults,
-                defaults,
-                library.settings().tuning());
+        return settings;
     }
 
     @Override

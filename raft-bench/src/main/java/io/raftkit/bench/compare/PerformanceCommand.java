@@ -8,6 +8,7 @@ import io.raftkit.bench.compare.manual.SectionResults.FailedException;
 import io.raftkit.bench.compare.manual.SectionResults.Limits;
 import io.raftkit.bench.compare.measurement.OtherLoad;
 import io.raftkit.bench.compare.measurement.ProcessorTime;
+import io.raftkit.bench.compare.process.JvmLauncher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -147,9 +148,8 @@ public final class PerformanceCommand implements Callable<Integer> {
     }
 
     private static double run(List<String> arguments, Path output) throws IOException, InterruptedException {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        List<String> command =
-                new ArrayList<>(List.of(java, "-cp", System.getProperty("java.class.path"), "io.raftkit.bench.Main"));
+        List<String> command = new ArrayList<>(
+                List.of(JvmLauncher.JAVA, "-cp", System.getProperty("java.class.path"), "io.raftkit.bench.Main"));
         command.addAll(arguments);
         long begin = System.nanoTime();
         long used = ProcessorTime.usedByOthersNanos();

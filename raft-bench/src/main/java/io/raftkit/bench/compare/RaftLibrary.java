@@ -39,6 +39,11 @@ public interface RaftLibrary {
         return clients == 0;
     }
 
+    /** Whether followers serve remote clients, which {@code --spread} needs. */
+    default boolean servesAtFollowers() {
+        return false;
+    }
+
     /** Whether this library implements {@link #startHost}. */
     default boolean hasGroups() {
         return false;

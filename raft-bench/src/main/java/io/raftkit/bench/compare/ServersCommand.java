@@ -1,167 +1,56 @@
 package io.raftkit.bench.compare;
 
-import io.raftkit.bench.cluster.ScratchDirectory;
-import io.raftkit.bench.compare.measurement.Machine;
-import io.raftkit.bench.compare.process.ConnectionLoad;
-import io.raftkit.bench.compare.process.ConnectionLoad.Kind;
-import io.raftkit.bench.compare.process.EtcdLibrary;
-import io.raftkit.bench.compare.process.ServerProcesses;
-import io.raftkit.bench.compare.report.ReportTables;
-import io.raftkit.bench.compare.report.RoundStatistics.Spread;
-import io.raftkit.bench.compare.report.TextTable;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
+import io.raftkit.bench.compare.process.ExampleServer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.Callable;
-import java.util.function.ToDoubleFunction;
-import org.HdrHistogram.Histogram;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.Unmatched;
 
-/** The command {@code servers}: the example server beside etcd, each with clients that are connected over TCP. */
+/** The command {@code servers}: {@code compare} with the options for the example server beside etcd. */
 @Command(
         name = "servers",
         description = {
             "Measures RaftKit's example server beside etcd.",
             "Both have three processes on this machine, which sync every write to disk. The clients write, and then"
-                    + " read linearizably."
+                    + " read linearizably. This is short for the following; further options of compare override these:",
+            "compare " + ServersCommand.OPTIONS + " --clients N --outstanding N"
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class ServersCommand implements Callable<Integer> {
-    /** The warm-up time is divided by this for etcd, which compiles nothing at run time. */
-    private static final int WARM_UP_RATIO = 10;
+    static final String OPTIONS = "--contenders " + ExampleServer.NAME + ",etcd --workloads write,linearizable --spread"
+            + " --fill --random-keys --heap 512m --warmup 90s --window 5s"
+            + " --jvm-for workload --side-by-side --windows 3 --rounds 1";
 
-    private static final double NANOS_PER_SECOND = 1e9;
-    private static final double NANOS_PER_MILLI = 1e6;
-    private static final double NANOS_PER_MICRO = 1e3;
+    @Spec
+    private CommandSpec spec;
 
-    @Option(names = "--etcd", defaultValue = "etcd", description = "The program etcd, 3.4 or later.")
-    private String etcdProgram;
+    @Option(names = "--connections", paramLabel = "N", description = "Clients, spread over the three servers.")
+    private int connections = 64;
 
-    @Option(names = "--jar", defaultValue = "raft-examples/target/raft-examples.jar", description = "The server.")
-    private Path jar;
-
-    @Option(names = "--heap", defaultValue = "512m", description = "Heap of each example server.")
-    private String heap;
-
-    @Option(names = "--connections", defaultValue = "64", description = "Clients, spread over the three servers.")
-    private int connections;
-
-    @Option(names = "--value", defaultValue = "256", description = "Bytes of a value.")
-    private int valueBytes;
-
-    @Option(names = "--keys", defaultValue = "10000", description = "Number of keys.")
-    private int keys;
-
-    @Option(names = "--rounds", defaultValue = "3", description = "Rounds, in which the two take turns.")
-    private int rounds;
-
-    @Option(names = "--warmup", defaultValue = "180s", description = "Load on RaftKit before the first round.")
-    private Duration warmUp;
-
-    @Option(names = "--window", defaultValue = "5s", description = "Time of each measurement.")
-    private Duration window;
-
-    @Option(names = "--dir", defaultValue = ScratchDirectory.PARENT, description = "Data of the servers; not on tmpfs.")
-    private String dir;
-
-    private record Result(double perSecond, double p50, double p99, double processorMicros) {}
-
-    private record Contender(String name, ServerProcesses servers, ConnectionLoad load) {
-        /**
-         * Warms up the servers, and prints their throughput meanwhile, which shows whether the warm-up is long enough.
-         */
-        void warmUp(Duration time, Duration window) throws IOException {
-            for (Duration done = Duration.ZERO; done.compareTo(time) < 0; done = done.plus(window.multipliedBy(2))) {
-                System.out.printf(
-                        Locale.ROOT,
-                        "warming up %s, %d of %d s: %.0f puts/s, %.0f gets/s%n",
-                        name,
-                        done.toSeconds(),
-                        time.toSeconds(),
-                        measure(Kind.PUT, window).perSecond(),
-                        measure(Kind.GET, window).perSecond());
-            }
-        }
-
-        Result measure(Kind kind, Duration window) throws IOException {
-            Duration before = servers.processorTime();
-            long begun = System.nanoTime();
-            Histogram nanos = load.run(kind, window);
-            long took = System.nanoTime() - begun;
-            Duration used = servers.processorTime().minus(before);
-            return new Result(
-                    nanos.getTotalCount() * NANOS_PER_SECOND / took,
-                    nanos.getValueAtPercentile(50) / NANOS_PER_MILLI,
-                    nanos.getValueAtPercentile(99) / NANOS_PER_MILLI,
-                    used.toNanos() / NANOS_PER_MICRO / nanos.getTotalCount());
-        }
-    }
+    @Unmatched
+    private List<String> further = new ArrayList<>();
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        if (!Files.exists(jar)) {
-            throw new UsageException("there is no " + jar + ": build it, or name it with --jar");
+    public Integer call() {
+        if (has("--etcd")) {
+            throw new UsageException("--etcd was removed: put the program etcd on the PATH");
         }
-        try (ScratchDirectory scratch = ScratchDirectory.in(dir);
-                ServerProcesses raftKit =
-                        ServerProcesses.raftKit(jar, heap, scratch.path().resolve("raftkit"));
-                ServerProcesses etcd =
-                        ServerProcesses.etcd(etcdProgram, scratch.path().resolve("etcd"))) {
-            ReportTables.conditions(Machine.inspect(scratch.path()))
-                    .forEach((name, value) -> System.out.println("- " + name + ": " + value));
-            System.out.println("- peer: " + EtcdLibrary.version(etcdProgram));
-            Contender ours = new Contender("RaftKit", raftKit, raftKit.connect(connections, keys, valueBytes));
-            Contender other = new Contender("etcd", etcd, etcd.connect(connections, keys, valueBytes));
-            System.out.println("\n" + measure(ours, other));
+        if (has("--jar")) {
+            throw new UsageException("--jar was removed: name the jar in the variable " + ExampleServer.JAR_VARIABLE);
         }
-        return 0;
+        String chosen = "compare " + OPTIONS + " --clients " + connections + " --outstanding " + connections;
+        return spec.root()
+                .commandLine()
+                .execute(Stream.concat(Stream.of(chosen.split(" ", -1)), further.stream())
+                        .toArray(String[]::new));
     }
 
-    private TextTable measure(Contender ours, Contender other) throws IOException {
-        TextTable table =
-                new TextTable().row("", "requests/s", "p50 ms", "p99 ms", "CPU µs of the servers", "RaftKit / etcd");
-        if (window.isZero()) {
-            throw new UsageException("--window must be longer than 0");
-        }
-        ours.warmUp(warmUp, window);
-        other.warmUp(warmUp.dividedBy(WARM_UP_RATIO), window);
-        for (Kind kind : Kind.values()) {
-            List<Result> results = new ArrayList<>();
-            List<Result> others = new ArrayList<>();
-            double[] ratios = new double[rounds];
-            for (int round = 0; round < rounds; round++) {
-                results.add(ours.measure(kind, window));
-                others.add(other.measure(kind, window));
-                ratios[round] =
-                        results.get(round).perSecond() / others.get(round).perSecond();
-            }
-            addRow(table, ours, kind, results, text(Spread.of(ratios), "%.2f"));
-            addRow(table, other, kind, others, "");
-        }
-        return table;
-    }
-
-    private static void addRow(TextTable table, Contender contender, Kind kind, List<Result> rounds, String ratio) {
-        table.row(
-                contender.name() + ", " + kind.name().toLowerCase(Locale.ROOT),
-                text(rounds, Result::perSecond, "%.0f"),
-                text(rounds, Result::p50, "%.2f"),
-                text(rounds, Result::p99, "%.2f"),
-                text(rounds, Result::processorMicros, "%.1f"),
-                ratio);
-    }
-
-    private static String text(List<Result> rounds, ToDoubleFunction<Result> value, String format) {
-        return text(Spread.of(rounds.stream().mapToDouble(value).toArray()), format);
-    }
-
-    private static String text(Spread spread, String format) {
-        String all = format + " (" + format + " to " + format + ")";
-        return String.format(Locale.ROOT, all, spread.median(), spread.min(), spread.max());
+    private boolean has(String option) {
+        return further.stream().anyMatch(each -> each.equals(option) || each.startsWith(option + "="));
     }
 }

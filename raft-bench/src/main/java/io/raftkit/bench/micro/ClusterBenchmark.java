@@ -156,7 +156,7 @@ public class ClusterBenchmark extends DiskSuite {
                     "server=" + server + " needs the default log, snapshots, transport and state,"
                             + " and operation=write, linearizable or mixed");
         }
-        var setup = new io.raftkit.bench.compare.measurement.Setup(false, false, 0, false, false, 0, 0, clients);
+        var setup = new io.raftkit.bench.compare.measurement.Setup(false, false, 0, false, false, 0, 0, clients, false);
         Scenario scenario = new Scenario(library.name(), operation, nodes, outstanding, 0, 0, value, keys, 0, 0, setup);
         List<MemberConfig> members = closing(new Network(scenario, directory)).members();
         MeasuredCluster servers = closing(

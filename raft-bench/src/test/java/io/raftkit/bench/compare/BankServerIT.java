@@ -26,7 +26,7 @@ class BankServerIT {
     @CsvSource({"raftkit-bank, 3", "raftkit-bank-shared, 1"})
     void eachKeyIsOpenedOnceAndEveryClientMovesMoney(String name, int clients, @TempDir Path directory)
             throws Exception {
-        Setup setup = new Setup(false, false, 0, false, false, 0, 0, 3);
+        Setup setup = new Setup(false, false, 0, false, false, 0, 0, 3, false);
         Scenario scenario = new Scenario(name, "write", 1, 3, 0, 0, 16, ACCOUNTS, 0, 0, setup);
         MemberConfig member = new MemberConfig(0, FreePorts.onLoopback(1), directory, ReadLevel.LINEARIZABLE);
         Workload workload = Workload.of(scenario);

@@ -18,6 +18,7 @@ import io.raftkit.bench.compare.measurement.Measurement;
 import io.raftkit.bench.compare.measurement.Scenario;
 import io.raftkit.bench.compare.measurement.Setup;
 import io.raftkit.bench.compare.measurement.Workload;
+import io.raftkit.bench.compare.process.EchoLibrary;
 import io.raftkit.bench.compare.process.Fault;
 import io.raftkit.bench.compare.process.HostProcess;
 import io.raftkit.bench.compare.process.HostProcesses;
@@ -26,6 +27,7 @@ import io.raftkit.bench.compare.process.JvmLauncher;
 import io.raftkit.bench.compare.process.MeasurementProcess;
 import io.raftkit.bench.compare.process.MultiProcessCluster;
 import io.raftkit.bench.compare.process.Network;
+import io.raftkit.bench.compare.process.ServedCluster;
 import io.raftkit.bench.compare.report.Report;
 import io.raftkit.bench.compare.report.ReportTables;
 import io.raftkit.memory.MemoryLogStore;
@@ -43,6 +45,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -388,6 +391,41 @@ class LoadIT {
         assertThat(used.leader()).isPositive();
         assertThat(used.clients()).isPositive();
         assertThat(directory).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 0 0 0 0", "true, 0 1 2 0"})
+    void clientsConnectToTheLeaderOrToAllServers(boolean spread, String servers) throws Exception {
+        List<String> connected = new ArrayList<>();
+        RemoteLibrary echo = new EchoLibrary();
+        RemoteLibrary recording = new RemoteLibrary() {
+            @Override
+            public String name() {
+                return echo.name();
+            }
+
+            @Override
+            public RaftLibrary.Settings settings() {
+                return echo.settings();
+            }
+
+            @Override
+            public RunningServer serve(MemberConfig config, int clientPort) throws Exception {
+                return echo.serve(config, clientPort);
+            }
+
+            @Override
+            public Requester connect(MemberConfig server, int clientPort) throws Exception {
+                connected.add(String.valueOf(server.self()));
+                return echo.connect(server, clientPort);
+            }
+        };
+        Setup setup = new Setup(false, false, 0, false, false, 0, 0, 4, spread);
+        try (Network network = new Network(scenario("write", 4, 0), directory);
+                ServedCluster cluster = new ServedCluster(recording, network.members(), setup)) {
+            assertThat(cluster.awaitRequesters(new byte[Long.BYTES])).hasSize(4);
+        }
+        assertThat(String.join(" ", connected)).isEqualTo(servers);
     }
 
     @Test

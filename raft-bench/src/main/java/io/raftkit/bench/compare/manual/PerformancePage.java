@@ -21,8 +21,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Fills the template of {@code docs/reference/PERFORMANCE.md}. In it, {@code {{NAME}}} stands for a table or a fact about the
@@ -81,10 +79,7 @@ public final class PerformancePage {
                 .isEmpty();
         values.put("chart", hasChart ? "![Writes a second of each library](" + CHART + ")" : "");
         Figures all = Figures.of(reports);
-        values.put(
-                "versions",
-                Stream.concat(all.peers().versions().stream(), tables.printedPeers())
-                        .collect(Collectors.joining("; ")));
+        values.put("versions", String.join("; ", all.peers().versions()));
         values.put("release", String.join(" and ", all.own().versions()));
         knowsMachine = !reports.isEmpty();
         describeMachine(reports);

@@ -24,7 +24,6 @@ final class PerformanceTables {
     static final Set<String> IN_README = Set.of("bank", "rivals", "writes", "reads", "failover");
 
     private static final String OWN = "raftkit";
-    private static final String PEER = "- peer: ";
     private static final List<Integer> CONCURRENT = List.of(1, 64, 1024);
     private static final int FAR_MILLIS = 20;
 
@@ -66,7 +65,7 @@ final class PerformanceTables {
         tables.put("readme", readme());
         tables.put("restart", printed("restart"));
         tables.put("gaps", printed("gaps"));
-        tables.put("servers", printed("servers", "p50 ms"));
+        tables.put("servers", servers());
         tables.put("idle", printed("idle", "library"));
         tables.put("failover", printed("failover", "library", "failovers", "p99 ms"));
         tables.put(
@@ -97,11 +96,6 @@ final class PerformanceTables {
     String tuning() {
         Figures peers = of("writes").peers();
         return peers.contenders().stream().map(name -> "- " + peers.label(name)).collect(Collectors.joining("\n"));
-    }
-
-    /** The peer of the command {@code servers} with its version. That command writes no report. */
-    Stream<String> printedPeers() {
-        return output("servers").filter(line -> line.startsWith(PEER)).map(line -> line.substring(PEER.length()));
     }
 
     private TextTable bank() {
@@ -194,6 +188,21 @@ final class PerformanceTables {
     private static List<String> row(String name, Map<String, Figures> columns, Function<Figures, String> cell) {
         return Stream.concat(Stream.of(name), columns.values().stream().map(cell))
                 .toList();
+    }
+
+    private TextTable servers() {
+        Figures puts = of("servers").where(scenario -> scenario.workload().equals("write"));
+        Figures gets = of("servers").where(scenario -> scenario.workload().equals("linearizable"));
+        return new TextTable()
+                .row("", "requests/s", "p99 ms", "CPU µs of the servers", "RaftKit / etcd")
+                .row(servers("RaftKit, put", puts.own(), puts.own().relativeTo(puts.peers())))
+                .row(servers("etcd, put", puts.peers(), ""))
+                .row(servers("RaftKit, get", gets.own(), gets.own().relativeTo(gets.peers())))
+                .row(servers("etcd, get", gets.peers(), ""));
+    }
+
+    private static List<String> servers(String name, Figures own, String ratio) {
+        return List.of(name, own.rate(), own.p99(), own.cpu(used -> used.leader() + 2 * used.follower()), ratio);
     }
 
     private TextTable network() {

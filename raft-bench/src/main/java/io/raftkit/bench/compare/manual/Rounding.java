@@ -15,8 +15,7 @@ final class Rounding {
     private static final String NUMBER = "(?<![\\w.])(\\d+(?:,\\d{3})*(?:\\.\\d+)?)";
 
     /** A number, perhaps with its range. */
-    private static final Pattern FIGURE =
-            Pattern.compile(NUMBER + "(?: \\(" + NUMBER + "(?:-| to )" + NUMBER + "\\))?");
+    private static final Pattern FIGURE = Pattern.compile(NUMBER + "(?: \\(" + NUMBER + "-" + NUMBER + "\\))?");
 
     /** The columns that are not rounded, because they contain settings or exact counts. */
     private static final Set<String> EXACT = Set.of("concurrent", "idle groups", "threads");

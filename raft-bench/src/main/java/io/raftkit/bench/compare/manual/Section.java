@@ -60,10 +60,7 @@ public record Section(String name, String command, String brief, List<String> co
             turns("tls", "raftkit", ENGINE + "--outstanding 64,1024 --tls --round-trip 0,20"),
             turns("reads", "raftkit,jraft,microraft", READS + "linearizable --warmup 18s"),
             turns("lease", "raftkit,raftkit-on-caller,jraft", READS + "lease --warmup 9s"),
-            once(
-                    "servers",
-                    "servers --warmup 60s --window 3s",
-                    "servers --warmup 2s --window 1s --rounds 1 --keys 100"),
+            comparison("servers", "raftkit-example,etcd", "servers --warmup 60s --window 3s"),
             turns("state", "raftkit-rocksdb,raftkit-disk,jraft-rocksdb", STATE),
             turns("state-alone", "raftkit-disk", STATE),
             turns(
@@ -157,7 +154,7 @@ public record Section(String name, String command, String brief, List<String> co
      * of rounds, it measures the same as running each {@link Round}.
      */
     String commandLine() {
-        return hasReport()
+        return command.contains(SHARED)
                 ? command.replace(" " + SHARED, "") + " --contenders " + String.join(",", contenders)
                 : command;
     }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param groups busy groups that share the keys and each server's port; 0 for a standalone node
  * @param idleGroups further groups, which get no requests
  * @param clients remote clients, each with its connection, in a further JVM; 0 for requests in the leader's process
+ * @param spread whether the clients connect to all servers in turn, instead of the leader
  */
 public record Setup(
         boolean processes,
@@ -26,7 +27,8 @@ public record Setup(
         boolean filled,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) int groups,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) int idleGroups,
-        @JsonInclude(JsonInclude.Include.NON_DEFAULT) int clients) {
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) int clients,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean spread) {
     /** One JVM, plain TCP, ascending keys. */
     public static final Setup PLAIN = new Setup(false, false, 0, false, false);
 
@@ -67,19 +69,26 @@ public record Setup(
 
     /** The setup of standalone nodes. */
     public Setup(boolean processes, boolean tls, int roundTripMillis, boolean randomKeys, boolean filled) {
-        this(processes, tls, roundTripMillis, randomKeys, filled, 0, 0, 0);
+        this(processes, tls, roundTripMillis, randomKeys, filled, 0, 0, 0, false);
     }
 
     /**
      * A copy with these numbers of groups. If {@code busy} is 0, the nodes are standalone and {@code idle} is ignored.
      */
     public Setup withGroups(int busy, int idle) {
-        return new Setup(processes, tls, roundTripMillis, randomKeys, filled, busy, busy == 0 ? 0 : idle, clients);
+        return new Setup(
+                processes, tls, roundTripMillis, randomKeys, filled, busy, busy == 0 ? 0 : idle, clients, spread);
     }
 
     /** A copy with {@code count} remote clients. If that is above 0, each server gets its own process. */
     public Setup withClients(int count) {
-        return new Setup(processes || count > 0, tls, roundTripMillis, randomKeys, filled, groups, idleGroups, count);
+        return new Setup(
+                processes || count > 0, tls, roundTripMillis, randomKeys, filled, groups, idleGroups, count, spread);
+    }
+
+    /** A copy whose clients connect to all servers in turn. */
+    public Setup withSpreadClients() {
+        return new Setup(processes, tls, roundTripMillis, randomKeys, filled, groups, idleGroups, clients, true);
     }
 
     /** The numbers of busy and idle groups as text, such as "100 groups beside 1,000 idle". */
@@ -96,6 +105,7 @@ public record Setup(
         return (processes ? ", processes" : "")
                 + (groups > 0 ? ", " + describeGroups() : "")
                 + (clients > 0 ? ", " + clients + (clients == 1 ? " client" : " clients") : "")
+                + (spread ? " at all servers" : "")
                 + (tls ? ", TLS" : "")
                 + (roundTripMillis > 0 ? ", round trip " + roundTripMillis + " ms" : "")
                 + (randomKeys ? ", random keys" : "")

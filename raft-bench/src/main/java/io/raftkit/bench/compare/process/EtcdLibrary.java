@@ -21,7 +21,6 @@ import java.net.URI;
 import java.net.URLConnection;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -41,18 +40,18 @@ public final class EtcdLibrary implements RemoteLibrary {
     @Override
     public RaftLibrary.Settings settings() {
         return new RaftLibrary.Settings(
-                version(PROGRAM),
+                version(),
                 "fdatasync of the write-ahead log for each batch; state in bbolt",
                 "HTTP streams over TCP",
                 "CRC32C of the write-ahead log",
                 "defaults");
     }
 
-    /** The name and version that this program prints, such as "etcd 3.4.23". */
-    public static String version(String program) {
+    /** The name and version that the program prints, such as "etcd 3.4.23". */
+    private static String version() {
         try (BufferedReader output =
-                new ProcessBuilder(program, "--version").start().inputReader()) {
-            return output.lines().findFirst().orElse(program).replace("Version: ", "");
+                new ProcessBuilder(PROGRAM, "--version").start().inputReader()) {
+            return output.lines().findFirst().orElse(PROGRAM).replace("Version: ", "");
         } catch (IOException e) {
             throw new UsageException("the contender etcd needs the program etcd on the PATH: " + e.getMessage());
         }
@@ -63,11 +62,18 @@ public final class EtcdLibrary implements RemoteLibrary {
         return Set.of(ReadLevel.LINEARIZABLE);
     }
 
-    static List<String> arguments(MemberConfig config, int clientPort) {
+    @Override
+    public boolean servesAtFollowers() {
+        return true;
+    }
+
+    private static List<String> command(MemberConfig config, int clientPort) {
         String members = IntStream.range(0, config.ports().size())
                 .mapToObj(i -> (i + 1) + "=" + url(config.ports().get(i)))
                 .collect(Collectors.joining(","));
         return List.of(
+                PROGRAM,
+                "--logger=zap", // or 3.4 ignores the log level
                 "--name=" + (config.self() + 1),
                 "--data-dir=" + config.directory(),
                 "--log-level=error",
@@ -84,13 +90,8 @@ public final class EtcdLibrary implements RemoteLibrary {
 
     @Override
     public RunningServer serve(MemberConfig config, int clientPort) throws IOException {
-        List<String> command = new ArrayList<>(List.of(PROGRAM, "--logger=zap")); // or 3.4 ignores the log level
-        command.addAll(arguments(config, clientPort));
-        Process process = new ProcessBuilder(command)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        return new Etcd(process, clientPort);
+        Process process = ServerProgram.start(command(config, clientPort));
+        return new ServerProgram(PROGRAM, process, url(clientPort) + "/metrics", "\netcd_server_is_leader 1");
     }
 
     @Override
@@ -116,37 +117,6 @@ public final class EtcdLibrary implements RemoteLibrary {
         }
         try (InputStream answer = request.getInputStream()) {
             return new ObjectMapper().readTree(answer);
-        }
-    }
-
-    private record Etcd(Process process, int clientPort) implements RunningServer {
-        private static final int TIMEOUT_MILLIS = 5000;
-
-        @Override
-        public boolean isLeader() {
-            try {
-                URLConnection metrics =
-                        URI.create(url(clientPort) + "/metrics").toURL().openConnection(Proxy.NO_PROXY);
-                metrics.setReadTimeout(TIMEOUT_MILLIS);
-                try (InputStream text = metrics.getInputStream()) {
-                    return new String(text.readAllBytes(), StandardCharsets.UTF_8)
-                            .contains("\netcd_server_is_leader 1");
-                }
-            } catch (IOException notServingYet) {
-                return false;
-            }
-        }
-
-        @Override
-        public void requireNoFailure() {
-            if (!process.isAlive()) {
-                throw new IllegalStateException("etcd has ended with exit code " + process.exitValue());
-            }
-        }
-
-        @Override
-        public void close() {
-            JvmLauncher.kill(process.toHandle());
         }
     }
 

@@ -13,7 +13,7 @@ import java.util.function.IntConsumer;
  * etcd's own protocol: gRPC over HTTP/2. Each request is a stream of its own, with a frame of headers and one of data.
  * The response has data only if the request has succeeded, so its headers need not be decoded.
  */
-final class EtcdProtocol implements ClientProtocol {
+final class EtcdProtocol {
     private static final byte DATA = 0;
     private static final byte HEADERS = 1;
     private static final byte RESET = 3;
@@ -44,11 +44,7 @@ final class EtcdProtocol implements ClientProtocol {
     private int stream = -1;
     private int unacknowledgedBytes;
 
-    EtcdProtocol() {
-        this(answered -> {});
-    }
-
-    /** For many requests at a time: {@code onResponse} gets the stream of each complete response. */
+    /** {@code onResponse} gets the stream of each complete response. */
     EtcdProtocol(IntConsumer onResponse) {
         this.onResponse = onResponse;
     }
@@ -81,8 +77,8 @@ final class EtcdProtocol implements ClientProtocol {
         target.writeBytes(text.getBytes(ISO_8859_1));
     }
 
-    @Override
-    public void greet(ByteBuffer target) {
+    /** Writes what a client sends before its first request. */
+    void greet(ByteBuffer target) {
         target.put("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(ISO_8859_1));
         frame(0, SETTINGS, (byte) 0, 0, target);
         frame(Integer.BYTES, WINDOW_UPDATE, (byte) 0, 0, target).putInt(WINDOW_BYTES);
@@ -92,13 +88,13 @@ final class EtcdProtocol implements ClientProtocol {
         return target.putInt(length << Byte.SIZE | type).put(flags).putInt(stream);
     }
 
-    @Override
-    public void put(String key, byte[] value, ByteBuffer target) {
+    /** Writes a request that sets a key. */
+    void put(String key, byte[] value, ByteBuffer target) {
         request(PUT, message(key, value), target);
     }
 
-    @Override
-    public void get(String key, ByteBuffer target) {
+    /** Writes a request that reads a key linearizably. */
+    void get(String key, ByteBuffer target) {
         request(GET, message(key, new byte[0]), target);
     }
 
@@ -131,9 +127,13 @@ final class EtcdProtocol implements ClientProtocol {
                 .put(message);
     }
 
-    @Override
-    public boolean receive(ByteBuffer received, ByteBuffer reply) throws IOException {
-        boolean isComplete = false;
+    /**
+     * Consumes what the server has sent, except an incomplete frame at its end.
+     *
+     * @param reply gets the control frames that the client has to send
+     * @throws IOException if the server has refused a request
+     */
+    void receive(ByteBuffer received, ByteBuffer reply) throws IOException {
         while (received.remaining() >= FRAME_HEADER_BYTES) {
             int start = received.position();
             int length = received.getInt(start) >>> Byte.SIZE;
@@ -152,11 +152,9 @@ final class EtcdProtocol implements ClientProtocol {
                 if (!streamsWithData.remove(answered)) {
                     throw new IOException("etcd has refused a request: " + ISO_8859_1.decode(payload));
                 }
-                isComplete = true;
                 onResponse.accept(answered);
             }
         }
-        return isComplete;
     }
 
     /** Handles a frame; returns whether it ends the response. */

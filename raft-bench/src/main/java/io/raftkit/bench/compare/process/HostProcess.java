@@ -1,16 +1,7 @@
 package io.raftkit.bench.compare.process;
 
-import io.raftkit.bench.compare.Host;
 import io.raftkit.bench.compare.Member;
-import io.raftkit.bench.compare.MemberConfig;
-import io.raftkit.bench.compare.RaftLibrary;
-import io.raftkit.bench.compare.ReadLevel;
-import java.io.BufferedReader;
-import java.io.InputStreamReader;
 import java.lang.management.ManagementFactory;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.BitSet;
 import java.util.List;
@@ -32,34 +23,15 @@ public final class HostProcess {
     /** Asks for the milliseconds that the JIT compilers have taken. */
     public static final String COMPILING = "compiling";
 
-    /** The prefix of each answer, which distinguishes answers from whatever the libraries print. */
-    static final String ANSWER = "answer ";
-
     private HostProcess() {}
 
-    /** Arguments: those of {@link MemberProcess}, then the number of groups. */
     public static void main(String[] arguments) {
-        try {
-            MemberConfig config = new MemberConfig(
-                    Integer.parseInt(arguments[1]),
-                    Arrays.stream(arguments[2].split(",", -1))
-                            .map(Integer::valueOf)
-                            .toList(),
-                    Path.of(arguments[3]),
-                    ReadLevel.LINEARIZABLE);
-            int count = Integer.parseInt(arguments[4]);
-            Host host = RaftLibrary.named(arguments[0]).startHost(config, count);
-            List<Member> groups = GroupStarter.start(List.of(host), count).stream()
+        ChildJvm.run(arguments, (library, config, count) -> {
+            List<Member> groups = GroupStarter.start(List.of(library.startHost(config, count)), count).stream()
                     .flatMap(List::stream)
                     .toList();
-            BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-            for (String line = input.readLine(); line != null; line = input.readLine()) {
-                System.out.println(ANSWER + answer(groups, line));
-            }
-        } catch (Exception | Error e) {
-            e.printStackTrace(System.err);
-        }
-        Runtime.getRuntime().halt(1); // some libraries leave threads running
+            ChildJvm.answerEach(question -> answer(groups, question));
+        });
     }
 
     private static String answer(List<Member> groups, String question) {

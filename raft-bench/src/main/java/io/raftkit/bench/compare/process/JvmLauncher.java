@@ -21,6 +21,10 @@ import java.util.stream.Stream;
  * @param options heap size, garbage collector, and the user's own options
  */
 public record JvmLauncher(Path directory, List<String> options) {
+    /** The program that runs this JVM. */
+    public static final String JAVA =
+            Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
     private static final long KILL_SECONDS = 10;
 
     /** Lines of a failed JVM's output that the result shows. */
@@ -89,15 +93,9 @@ public record JvmLauncher(Path directory, List<String> options) {
         }
     }
 
-    /** Starts a JVM whose standard output the caller reads. Its standard error goes to {@code log}. */
-    Process startWithReadableOutput(RaftLibrary library, Class<?> main, List<String> arguments, Path log)
-            throws IOException {
-        return command(library, main, arguments).redirectError(log.toFile()).start();
-    }
-
     ProcessBuilder command(RaftLibrary library, Class<?> main, List<String> arguments) {
         List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.add(JAVA);
         command.addAll(options);
         command.addAll(library.jvmOptions());
         List<String> classPath = new ArrayList<>(library.classPath());

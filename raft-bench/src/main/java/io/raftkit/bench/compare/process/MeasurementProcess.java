@@ -61,7 +61,7 @@ public final class MeasurementProcess {
      * of the {@link Gate}.
      */
     public static void main(String[] arguments) {
-        MemberProcess.exitWithParent();
+        ChildJvm.exitWithParent();
         int exit = 1;
         try {
             List<Scenario> scenarios = List.of(JSON.readValue(arguments[0], Scenario[].class));
@@ -185,7 +185,8 @@ public final class MeasurementProcess {
                 || scenario.workload().equals(Workload.IDLE)) {
             // Gives reads values to find. Before an idle run, it also gets the code compiled.
             LoadGenerator.sendEach(
-                    (key, done) -> requesters.get(0).submit(workload.command((int) key), done),
+                    (key, done) ->
+                            requesters.get((int) (key % requesters.size())).submit(workload.command((int) key), done),
                     scenario.keys(),
                     CONCURRENT_WHILE_FILLING);
         }

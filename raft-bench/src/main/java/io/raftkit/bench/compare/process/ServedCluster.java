@@ -9,6 +9,7 @@ import io.raftkit.bench.compare.measurement.Roles;
 import io.raftkit.bench.compare.measurement.Setup;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.net.ConnectException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Servers, and clients in this process that are connected with the leader. */
+/** Servers, and clients in this process that are connected with the leader, or {@linkplain Setup#spread all}. */
 public final class ServedCluster implements MeasuredCluster {
     private static final long TIMEOUT_SECONDS = 120;
     private static final long RETRY_MILLIS = 100;
@@ -25,6 +26,7 @@ public final class ServedCluster implements MeasuredCluster {
     private final List<MemberConfig> configs;
     private final List<Integer> clientPorts;
     private final int clientCount;
+    private final boolean spreadsClients;
     private final List<String> jvmOptions;
     private final List<RunningServer> servers = new ArrayList<>();
     private final List<ServingProcess> processes = new ArrayList<>();
@@ -43,6 +45,7 @@ public final class ServedCluster implements MeasuredCluster {
         this.library = library;
         this.configs = configs;
         this.clientCount = library.sharesOneClient() ? 1 : setup.clients();
+        this.spreadsClients = setup.spread();
         this.clientPorts = new ArrayList<>(FreePorts.onLoopback(2 * configs.size()));
         clientPorts.removeAll(configs.stream().map(MemberConfig::port).toList()); // not bound yet, so they look free
         try {
@@ -76,7 +79,7 @@ public final class ServedCluster implements MeasuredCluster {
         return List.copyOf(clients);
     }
 
-    /** Connects all clients to the leader, and lets each commit the command. Returns the first failure, or null. */
+    /** Connects all clients, and lets each commit the command. Returns the first failure, or null. */
     private @Nullable Throwable connect(byte[] command) throws Exception {
         int leader = awaitLeader();
         if (leader != connectedWith) {
@@ -86,7 +89,11 @@ public final class ServedCluster implements MeasuredCluster {
         Throwable failure = null;
         for (int i = 0; failure == null && i < clientCount; i++) {
             if (i == clients.size()) {
-                clients.add(library.connect(configs.get(leader), clientPorts.get(leader)));
+                try {
+                    clients.add(connectTo(spreadsClients ? i % configs.size() : leader));
+                } catch (ConnectException notListeningYet) {
+                    return notListeningYet;
+                }
             }
             failure = InProcessCluster.commit(clients.get(i), command);
         }

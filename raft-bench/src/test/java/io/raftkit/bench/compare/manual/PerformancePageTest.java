@@ -33,15 +33,23 @@ class PerformancePageTest {
     private static final Limits LIMITS = new Limits(10, 3);
     private static final double WAITING_CONTENDERS = 15;
     private static final Latency LATENCY = new Latency(21_000, 22_000, 23_000, 24_000, 25_000);
-    private static final Map<String, Integer> RATES =
-            Map.of("raftkit", 120_000, "raftkit-json", 30_000, "raftkit-rocksdb", 80_000, "jraft", 50_000);
+    private static final Map<String, Integer> RATES = Map.of(
+            "raftkit",
+            120_000,
+            "raftkit-example",
+            60_000,
+            "raftkit-json",
+            30_000,
+            "raftkit-rocksdb",
+            80_000,
+            "jraft",
+            50_000);
     private static final String PRINTED = """
-        - peer: etcd 3.4
         commits relative to before                                   0.84\s
         | library   | fault  | count | median |
         | --------- | ------ | -----:| ------:|
         | raftkit   | killed |    10 |    205 |
-        | etcd, put | 2000 (1900 to 2100) | 1 | 1 |
+        | etcd      | 2000 (1900-2100) | 1 | 1 |
         """;
 
     private final List<String> started = new ArrayList<>();
@@ -63,7 +71,11 @@ class PerformancePageTest {
         return new SectionResults(root.resolve("results"));
     }
 
-    private double run(List<String> arguments, Path output) throws IOException {
+    private double run(List<String> given, Path output) throws IOException {
+        List<String> arguments = new ArrayList<>(given);
+        if (given.get(0).equals("servers")) {
+            arguments.addAll(1, List.of("--windows", "3"));
+        }
         double otherLoad = otherLoads.isEmpty() ? 1 : otherLoads.remove();
         Files.writeString(output, PRINTED);
         if (arguments.contains("--contenders") && arguments.contains("--windows")) {
@@ -84,21 +96,22 @@ class PerformancePageTest {
         for (String name : names.split(",", -1)) {
             String version = name.startsWith("raftkit") ? "RaftKit 7.0" : name + " 1.0";
             settings.put(name, new RaftLibrary.Settings(version, "sync", "TCP", "none", "settings of " + name));
-            points.addAll(
-                    measurements(name, windows, otherLoad, arguments.get(0).equals("latency")));
+            points.addAll(measurements(name, windows, otherLoad, arguments.get(0)));
         }
         Machine machine = new Machine("JDK 17", cores, "Xeon", 1 << 30, "Linux", "ext4", 150, 300, 0);
         return new Report("compare", "now", machine, List.of(), settings, points);
     }
 
     /** All libraries get faster from window to window, so only ratios of corresponding windows have no range. */
-    private List<Measurement> measurements(String name, int windows, double otherLoad, boolean hasRates) {
+    private List<Measurement> measurements(String name, int windows, double otherLoad, String command) {
         List<Measurement> points = new ArrayList<>();
         Scenario base =
                 new Scenario(name, "write", 3, 1, 0, 0, 256, 100, 0, 1000, new Setup(true, true, 20, false, false));
-        List<Scenario> scenarios = hasRates
-                ? List.of(base.withOutstanding(1024), base.withRate(5, 50), base.withRate(8, 80))
-                : Stream.of(1, 64, 1024, 8192).map(base::withOutstanding).toList();
+        List<Scenario> scenarios = switch (command) {
+            case "latency" -> List.of(base.withOutstanding(1024), base.withRate(5, 50), base.withRate(8, 80));
+            case "servers" -> List.of(base, base.withWorkload("linearizable"));
+            default -> Stream.of(1, 64, 1024, 8192).map(base::withOutstanding).toList();
+        };
         for (Scenario scenario : scenarios) {
             for (int window = 1; window <= windows; window++) {
                 double rate = RATES.getOrDefault(name, 40_000) * (0.8 + window / 10.0) / (scenario.rate() > 0 ? 2 : 1);
@@ -129,7 +142,7 @@ class PerformancePageTest {
                 .contains("| hash map, 64 clients | 30,000 (27,000-33,000) | 23 | 31 | 12 | 44 | 0.75 |")
                 .contains("| 10,000,000 | 40,000 (36,000-44,000) | 23 | 31 | 12 | 44 | 8 |")
                 .contains("| 80 % | 20,000 (18,000-22,000) | 21 | 23 | 24 |", "**Release:** RaftKit 7.0.")
-                .contains("- **Peers:** jraft-rpc 1.0; jraft-defaults 1.0; jraft 1.0; microraft 1.0;", "; etcd 3.4.")
+                .contains("- **Peers:** jraft-rpc 1.0; jraft-defaults 1.0; jraft 1.0; microraft 1.0;", "; etcd 1.0;")
                 .contains("- `jraft`: settings of jraft", "| **relative to the best peer** | 2.4 |")
                 .contains(
                         "| 1024 | 64, with values of 64 KiB |",
@@ -137,6 +150,10 @@ class PerformancePageTest {
                 .contains("| `jraft` |" + " 50,000 (45,000-55,000) |".repeat(4), "--value 65536")
                 .contains("| 8192 concurrent | 120,000 (110,000-130,000) | 23 | 9.0 |")
                 .contains("| 2,000 (1,900-2,100) |", "\n| killed | 10 | 210 |", "--side-by-side --windows 3 --rounds 2")
+                .contains(
+                        "| RaftKit, put | 60,000 (54,000-66,000) | 23 | 55 | 1.5 |",
+                        "servers --warmup 60s --window 3s`")
+                .contains("| etcd, get | 40,000 (36,000-44,000) | 23 | 55 | |")
                 .contains("| RocksDB | 100,000 (72,000-140,000) | 2.0 | 23 |");
         assertThat(page.lines().count()).isLessThanOrEqualTo(236);
         assertThat(Files.readString(root.resolve("README.md")))
@@ -167,11 +184,12 @@ class PerformancePageTest {
             later.measure(section(name), this::run, LIMITS);
         }
 
-        assertThat(new PerformancePage(Section.ALL, later).update(root)).containsExactly("State on disk");
+        assertThat(new PerformancePage(Section.ALL, later).update(root))
+                .containsExactly("The example server beside etcd", "State on disk");
 
         String after = Files.readString(root.resolve("docs/reference/PERFORMANCE.md"));
         assertThat(after).contains("--contenders raftkit-disk\n```\n\nMeasured separately", "\n8 cores of Xeon");
-        assertThat(after.replaceFirst("(?s)Measured separately.*?\n\n", "")).isEqualTo(before);
+        assertThat(after.replaceAll("(?s)Measured separately.*?\n\n", "")).isEqualTo(before);
     }
 
     @Test
@@ -246,7 +264,7 @@ class PerformancePageTest {
     void figuresHaveTwoDigits() {
         assertThat(Rounding.of("p99 33.4 (21.0-41.9)")).isEqualTo("p99 33 (21-42)");
         assertThat(Rounding.of("33.4 (21.0-142.0)")).isEqualTo("33 (21-140)");
-        assertThat(Rounding.of("7112 (7090 to 7140)")).isEqualTo("7,100");
+        assertThat(Rounding.of("7112 (7090-7140)")).isEqualTo("7,100");
         assertThat(Rounding.of("9,712 (6.14/20.3)")).isEqualTo("9,700 (6.1/20)");
     }
 

@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.raftkit.bench.compare.process.ExampleServer.HttpRequester;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -24,17 +27,33 @@ class ClientProtocolTest {
         for (String response : new String[] {
             "HTTP/1.1 204 No Content\r\ndate: now\r\n\r\n", "HTTP/1.1 200 OK\r\ncontent-length: 3\r\n\r\nabc"
         }) {
-            assertCompleteWithLastByte(new HttpProtocol(), response.getBytes(ISO_8859_1));
+            ByteBuf received = Unpooled.buffer();
+            for (byte next : response.getBytes(ISO_8859_1)) {
+                assertThat(HttpRequester.skipResponse(received)).isFalse();
+                received.writeByte(next);
+            }
+            received.writeCharSequence(response, ISO_8859_1); // answers a pipelined request
+
+            assertThat(HttpRequester.skipResponse(received)).isTrue();
+            assertThat(received.toString(ISO_8859_1)).isEqualTo(response);
         }
     }
 
     @Test
     void theResponseOfEtcdEndsWithItsSecondHeaders() throws IOException {
-        EtcdProtocol protocol = new EtcdProtocol();
-        protocol.put("a", new byte[200], sent);
-        sent.clear();
+        List<Integer> answered = new ArrayList<>();
+        EtcdProtocol protocol = new EtcdProtocol(answered::add);
+        byte[] response = HexFormat.of().parseHex(SETTINGS + HEADERS + DATA + LAST_HEADERS);
+        ByteBuffer received = ByteBuffer.allocate(response.length);
 
-        assertCompleteWithLastByte(protocol, HexFormat.of().parseHex(SETTINGS + HEADERS + DATA + LAST_HEADERS));
+        for (byte next : response) {
+            assertThat(answered).isEmpty();
+            protocol.receive(received.put(next).flip(), sent);
+            received.compact();
+        }
+
+        assertThat(answered).containsExactly(1);
+        assertThat(received.position()).as("bytes that are left").isZero();
         assertThat(sent.position()).as("bytes that acknowledge the settings").isEqualTo(9);
     }
 
@@ -49,22 +68,12 @@ class ClientProtocolTest {
         assertThat(answered).containsExactly(3, 1);
     }
 
-    private void assertCompleteWithLastByte(ClientProtocol protocol, byte[] response) throws IOException {
-        ByteBuffer received = ByteBuffer.allocate(response.length);
-        for (int i = 0; i < response.length; i++) {
-            received.put(response[i]).flip();
-            assertThat(protocol.receive(received, sent)).as("after byte " + i).isEqualTo(i == response.length - 1);
-            received.compact();
-        }
-        assertThat(received.position()).as("bytes that are left").isZero();
-    }
-
     @Test
     void refusalsAreReported() {
-        assertThatThrownBy(() -> new HttpProtocol()
-                        .receive(ByteBuffer.wrap("HTTP/1.1 503 No\r\n\r\n".getBytes(ISO_8859_1)), sent))
+        assertThatThrownBy(
+                        () -> HttpRequester.skipResponse(Unpooled.copiedBuffer("HTTP/1.1 503 No\r\n\r\n", ISO_8859_1)))
                 .hasMessageContaining("503");
-        assertThatThrownBy(() -> new EtcdProtocol()
+        assertThatThrownBy(() -> new EtcdProtocol(stream -> {})
                         .receive(ByteBuffer.wrap(HexFormat.of().parseHex(LAST_HEADERS)), sent))
                 .isInstanceOf(IOException.class);
     }
