@@ -1,7 +1,7 @@
 /** Locks, leadership, counters and maps. */
 module io.raftkit.coordination {
     requires transitive io.raftkit.server;
-    // Programs for 0.2.0, whose modules were automatic, read these without naming them.
+    // An application gets the stores that coordination runs on without naming them.
     requires transitive io.raftkit.snapshot;
     requires transitive io.raftkit.storage.mapdb;
     requires org.slf4j;

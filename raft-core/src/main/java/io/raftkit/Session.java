@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * its timeout; while the node runs and reaches the leader, the session renews itself. All methods may be called from
  * any thread.
  *
- * <p>Sessions need feature level 1, see {@link RaftNodeBuilder#newestFeatures}.
+ * <p>Sessions need feature level 1, which a cluster activates as soon as all its members have answered the leader.
  * A follower's session needs {@code forwardProposals}, which is on by default.
  */
 public final class Session implements AutoCloseable {

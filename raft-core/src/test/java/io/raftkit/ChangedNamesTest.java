@@ -73,9 +73,8 @@ class ChangedNamesTest {
     private void start(String id, StateMachine machine, int version) {
         cluster.start(
                 id,
-                builder -> builder.stateMachine(machine)
-                        .applicationVersion(version)
-                        .newestFeatures(features)
+                builder -> OldLevels.upTo(
+                                features, builder.stateMachine(machine).applicationVersion(version))
                         .members(IDS.stream().map(VirtualCluster::endpoint).toList()));
     }
 

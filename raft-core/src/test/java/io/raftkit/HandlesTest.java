@@ -42,7 +42,7 @@ class HandlesTest {
 
     /** Starts the cluster, and opens a session at n1. */
     private Session start(int features) {
-        IDS.forEach(id -> start(id, builder -> builder.newestFeatures(features)));
+        IDS.forEach(id -> start(id, builder -> OldLevels.upTo(features, builder)));
         cluster.awaitLeaderOtherThan("n1");
         cluster.pass(SECOND);
         return cluster.get(Session.open(cluster.node("n1")));

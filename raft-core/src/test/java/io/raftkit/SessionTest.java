@@ -327,8 +327,7 @@ class SessionTest {
         cluster.close();
         cluster = new VirtualCluster();
         Stream.of("n1", "n2", "n3")
-                .forEach(id ->
-                        cluster.start(id, builder -> builder.members(MEMBERS).newestFeatures(Levels.SESSIONS)));
+                .forEach(id -> cluster.start(id, builder -> OldLevels.upTo(Levels.SESSIONS, builder.members(MEMBERS))));
         cluster.awaitLeaderOtherThan("none");
         cluster.pass(VirtualCluster.ELECTION_TIMEOUT);
         String late = cluster.follower("n1", "n2", "n3");
@@ -453,7 +452,7 @@ class SessionTest {
         for (String id : List.of("n1", "n2", "n3")) {
             cluster.start(
                     id,
-                    builder -> builder.newestFeatures(id.equals("n3") ? 0 : Levels.NEWEST)
+                    builder -> OldLevels.upTo(id.equals("n3") ? 0 : Levels.NEWEST, builder)
                             .members(Stream.of("n1", "n2", "n3")
                                     .map(VirtualCluster::endpoint)
                                     .toList()));

@@ -7,7 +7,6 @@ import io.raftkit.fixtures.Holder;
 import io.raftkit.fixtures.Text;
 import io.raftkit.machines.AbsentMachines;
 import io.raftkit.machines.MachinePrefix;
-import io.raftkit.machines.RoutingGuard;
 import io.raftkit.model.Bytes;
 import io.raftkit.shapes.SnapshotScope;
 import io.raftkit.spi.StateMachine;
@@ -204,7 +203,7 @@ class SharedSnapshotsTest {
     void commandsThatNoMemberHasAppliedStayWithoutEffect() throws IOException {
         StateMachines lacking = StateMachines.of("a", new Text());
         write(lacking, "b", "too early");
-        lacking.apply(new ApplyContext(1, 1, 1), RoutingGuard.PROBE);
+        lacking.apply(new ApplyContext(1, 1, 1), MachinePrefix.of("unknown").header());
         write(lacking, AbsentMachines.MISSED.name(), "reserved");
 
         StateMachines both = restored(StateMachines.of("a", new Text()).and("b", new Text(), 2), lacking);

@@ -1,6 +1,7 @@
 package io.raftkit.client;
 
 import io.raftkit.Consistency;
+import io.raftkit.OldLevels;
 import io.raftkit.RaftNode;
 import io.raftkit.error.RaftException;
 import io.raftkit.model.Bytes;
@@ -106,7 +107,7 @@ final class ServedCluster implements AutoCloseable {
             Function<Supplier<StateMachine>, StateMachine> machine,
             int newestFeatures) {
         this.nodes = TestCluster.builder(3, id -> machine.apply(() -> new Text(id.value())))
-                .configure((id, node) -> node.newestFeatures(newestFeatures))
+                .configure((id, node) -> OldLevels.upTo(newestFeatures, node))
                 .start();
         this.options = options;
         for (String id : List.of("n1", "n2", "n3")) {

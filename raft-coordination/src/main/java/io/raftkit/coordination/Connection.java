@@ -222,7 +222,7 @@ final class Connection {
     private static Bytes known(Bytes answer) {
         if (answer.isEmpty()) {
             throw new InvalidRequestException("the cluster does not know this command, which needs feature level 2:"
-                    + " upgrade all members first, and do not hold the level back by newestFeatures");
+                    + " start all members, so that the level rises");
         }
         return answer;
     }

@@ -87,7 +87,7 @@ final class LeaseWatch {
 
     /**
      * Returns the remaining time of a lease. If that exceeds {@code negligible}, asks a server for its own measurement.
-     * If the query fails, as it does with servers of earlier releases, returns the local value.
+     * If the query fails, returns the local value.
      */
     CompletableFuture<Duration> left(String name, Duration negligible) {
         Duration own = left(name);

@@ -82,13 +82,14 @@ record Maps(PersistentMap<Key, Value> values, PersistentMap<Due, Boolean> due) {
         return Optional.of(new TimedCommand<>(roundedUp, Messages.expire()));
     }
 
-    /** The answer to {@link Messages#queryLifetimes}. */
-    Bytes lifetimes(boolean haveTimers) {
+    /**
+     * The answer to {@link Messages#QUERY_LIFETIMES}. The flag tells a client of release 0.9.0 that the leader's timer
+     * removes expired entries, so that it stops asking.
+     */
+    Bytes lifetimes() {
         return Messages.write(target -> {
             target.writeLong(due.size());
-            if (haveTimers) {
-                target.writeBoolean(true);
-            }
+            target.writeBoolean(true);
         });
     }
 

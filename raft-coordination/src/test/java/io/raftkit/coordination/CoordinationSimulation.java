@@ -233,7 +233,7 @@ public final class CoordinationSimulation implements LongConsumer {
                             .forEach(leader -> leader.pause(machines.upTo(9_000)));
                 case 7 -> machine.fillDisk(machines.upTo(9_000));
                 default -> {
-                    var unused = machine.node().transferLeadership();
+                    var unused = machine.node().administration().transferLeadership();
                 }
             }
         }

@@ -11,7 +11,7 @@ public final class BackupPiece {
 
     /**
      * The type of a keep-alive piece, which is sent until the snapshot is ready. The content is empty or
-     * {@code SnapshotStream.Origin.encode}, which receivers before 0.4.0 skip.
+     * {@code SnapshotStream.Origin.encode}.
      */
     public static final byte WAITING = 0;
 

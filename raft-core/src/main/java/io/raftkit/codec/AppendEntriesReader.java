@@ -133,7 +133,7 @@ final class AppendEntriesReader {
         long micros = number(DISK_MICROS);
         isUnexpected |= at != frameBytes || (term | round | index | micros) < 0;
         return new Message.AppendEntriesResponse(
-                term, round, success, match, index, sender, "", Levels.NONE, false, false, micros);
+                term, round, success, match, index, sender, "", Levels.NONE, false, micros);
     }
 
     private boolean startsWithScope() {

@@ -181,10 +181,7 @@ sealed interface MessageBody {
      */
     record Acknowledgement(Message.AppendEntriesResponse message) implements MessageBody {
         static boolean isSufficientFor(Message.AppendEntriesResponse message) {
-            return message.address().isEmpty()
-                    && message.levels().equals(Levels.NONE)
-                    && !message.wantsSessions()
-                    && !message.isBehind();
+            return message.address().isEmpty() && message.levels().equals(Levels.NONE) && !message.isBehind();
         }
 
         @Override

@@ -145,7 +145,6 @@ final class MessageDecoder {
                 WireValues.incarnation(message.getSender()),
                 WireValues.address(message.getAddress()),
                 new Levels(message.getFeatures(), message.getApplication()),
-                message.getWantsSessions(),
                 message.getBehind(),
                 WireValues.notNegative("disk_micros", message.getDiskMicros()));
     }

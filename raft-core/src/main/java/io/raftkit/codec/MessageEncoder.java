@@ -108,7 +108,6 @@ final class MessageEncoder implements Message.Visitor<MessageBody> {
                         .setAddress(message.address())
                         .setFeatures(message.levels().features())
                         .setApplication(message.levels().application())
-                        .setWantsSessions(message.wantsSessions())
                         .setBehind(message.isBehind())
                         .setDiskMicros(message.diskMicros())
                         .build());

@@ -156,8 +156,7 @@ final class LeaderSearch {
 
     /**
      * Whether the message comes from a server that searches for the leader, rather than from a {@link Newcomer}. Only
-     * newcomers send a nonce. Those of older versions send none and are mistaken for searching servers, which is
-     * harmless because they ignore {@link Message.Removed}.
+     * newcomers send a nonce.
      */
     static boolean isSearch(Message.Introduce message) {
         return message.nonce() == 0;
@@ -219,7 +218,7 @@ final class LeaderSearch {
 
     /** Asks the members for their configuration. The message proposes no cluster, so it cannot cause a bootstrap. */
     private void introduce(Stream<Endpoint> members) {
-        Message question = new Message.Introduce(server.incarnation, ClusterId.NONE, 0, 0, List.of());
+        Message question = new Message.Introduce(server.incarnation, ClusterId.NONE);
         members.map(Endpoint::id)
                 .distinct()
                 .filter(id -> !id.equals(server.self))

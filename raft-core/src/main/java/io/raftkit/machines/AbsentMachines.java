@@ -30,8 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class AbsentMachines implements RiskSource {
     /**
-     * The name of the snapshot part that holds the entries which absent state machines have missed. Earlier releases
-     * drop it, like any unknown part.
+     * The name of the snapshot part that holds the entries which absent state machines have missed.
      */
     public static final MachinePrefix MISSED = MachinePrefix.of("io.raftkit.missed");
 

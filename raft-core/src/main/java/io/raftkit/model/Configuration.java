@@ -42,8 +42,7 @@ public record Configuration(
     private static final byte VERSION = 2;
 
     /**
-     * The format with the {@link Levels} appended. Servers that predate feature levels reject it, which keeps them out
-     * of the cluster.
+     * The format with the {@link Levels} appended.
      */
     private static final byte VERSION_WITH_LEVELS = 3;
 

@@ -11,20 +11,19 @@ package io.raftkit.model;
 public record Levels(int features, int application) {
     /**
      * The feature level from which the log has entries of the type {@link EntryType#SESSION}, and snapshots begin with
-     * the sessions.
+     * the sessions. Like every level, it is activated as soon as all members support it.
      */
     public static final int SESSIONS = 1;
 
     /**
      * The feature level from which entries are applied by revised rules, for instance those for typed commands and for
-     * state machines that share a log. Earlier entries keep the effect that they had. Activated as soon as all members
-     * support it.
+     * state machines that share a log. Earlier entries keep the effect that they had.
      */
     public static final int REVISED_RULES = 2;
 
     /**
-     * The feature level from which the cluster records the schemas of its commands and state, and applies entries by
-     * the rules of RaftKit 0.4.0. Activated as soon as all members support it.
+     * The feature level from which the cluster records the schemas of its commands and state, and a held
+     * version can be confirmed. The cluster also decides the timeouts of locks.
      */
     public static final int SHAPES = 3;
 
@@ -32,7 +31,7 @@ public record Levels(int features, int application) {
     public static final int NEWEST = SHAPES;
 
     /**
-     * Feature level 0 and application version 0: those of a cluster's first entry, and of servers that predate both.
+     * Feature level 0 and application version 0: those of a cluster's first entry.
      */
     public static final Levels NONE = new Levels(0, 0);
 

@@ -27,35 +27,6 @@ public record NodeGauges(
         List<ReplicaDifference> differences,
         Optional<Instant> certificateExpiry,
         boolean isQuiet) {
-    /** The gauges of a node whose group is not idle: {@link #isQuiet()} is false. */
-    public NodeGauges(
-            List<Follower> followers,
-            List<Queue> queues,
-            List<Peer> peers,
-            int sessions,
-            boolean isDiskFull,
-            List<ReplicaDifference> differences,
-            Optional<Instant> certificateExpiry) {
-        this(followers, queues, peers, sessions, isDiskFull, differences, certificateExpiry, false);
-    }
-
-    /** The gauges of a node without a certificate. */
-    public NodeGauges(
-            List<Follower> followers,
-            List<Queue> queues,
-            List<Peer> peers,
-            int sessions,
-            boolean isDiskFull,
-            List<ReplicaDifference> differences) {
-        this(followers, queues, peers, sessions, isDiskFull, differences, Optional.empty());
-    }
-
-    /** The gauges of a node that knows of no {@link ReplicaDifference}. */
-    public NodeGauges(
-            List<Follower> followers, List<Queue> queues, List<Peer> peers, int sessions, boolean isDiskFull) {
-        this(followers, queues, peers, sessions, isDiskFull, List.of());
-    }
-
     /**
      * A follower's progress as seen by the leader. Until the follower answers, a new leader assumes it has no entries.
      *

@@ -11,7 +11,7 @@ public final class RaftKitVersion {
 
     private RaftKitVersion() {}
 
-    /** The version, such as {@code 0.4.0}; {@code unknown} if RaftKit was repackaged without its resources. */
+    /** The version, such as {@code 0.10.0}; {@code unknown} if RaftKit was repackaged without its resources. */
     public static String current() {
         return CURRENT;
     }

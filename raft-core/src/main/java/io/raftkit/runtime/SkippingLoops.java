@@ -1,5 +1,6 @@
 package io.raftkit.runtime;
 
+import io.raftkit.model.Levels;
 import io.raftkit.spi.EventLoops;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
@@ -26,6 +27,11 @@ public interface SkippingLoops extends EventLoops {
     /** The divisor for fixed thresholds, such as an hour, that a short simulation would otherwise never reach. */
     default int thresholdDivisor() {
         return 1;
+    }
+
+    /** Limits the node's feature level, so that a simulation can raise a cluster from the levels of stored data. */
+    default int newestFeatures() {
+        return Levels.NEWEST;
     }
 
     /** The {@link #thresholdDivisor} of {@code loops}; 1 if they are not {@code SkippingLoops}. */

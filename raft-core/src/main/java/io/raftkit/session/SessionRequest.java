@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  *
  * <p>Two features take effect only from {@code Levels.REVISED_RULES} on (ADR 0033): the tickets of prepared commands
  * (see {@link Apply}), and keeping results for handles (see {@link KeepAlive}). {@link Skip} and {@link KeepAlive}
- * encode the fields for them last, where earlier releases ignore them.
+ * encode the fields for them last, and stored entries may lack them.
  */
 public sealed interface SessionRequest {
     /**

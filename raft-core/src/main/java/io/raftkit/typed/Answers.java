@@ -10,7 +10,7 @@ import io.raftkit.typed.json.MappedCodec;
 final class Answers {
     /**
      * The answer for a command that was applied, but whose result could not be encoded. It is empty instead of having a
-     * new status byte: older clients treat every unknown status as a refusal, and would assume that nothing changed.
+     * new status byte: clients treat every unknown status as a refusal, and would assume that nothing changed.
      */
     static final Bytes LOST = Bytes.EMPTY;
 

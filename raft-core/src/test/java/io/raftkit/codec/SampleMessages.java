@@ -167,17 +167,17 @@ final class SampleMessages {
                 new Message.Introduce(new Incarnation(new UUID(0, 0)), new ClusterId(new UUID(7, 8))),
                 new Message.IntroduceResponse(CONFIGURATION, 7),
                 new Message.IntroduceResponse(new Configuration(ClusterId.NONE, List.of()), 7),
-                new Message.Introduce(INCARNATION, ClusterId.NONE, 1, -1),
+                new Message.Introduce(INCARNATION, ClusterId.NONE, 1, -1, List.of(), Levels.NONE),
                 new Message.IntroduceResponse(CONFIGURATION, 7, MAX),
-                new Message.Introduce(INCARNATION, ClusterId.NONE, 1, -1, CONFIGURATION.endpoints()),
+                new Message.Introduce(INCARNATION, ClusterId.NONE, 1, -1, CONFIGURATION.endpoints(), Levels.NONE),
                 new Message.AppendEntriesResponse(
-                        3, 2, true, new LogId(3, 9), 8, INCARNATION, "moved:7000", Levels.NONE, false, false, 0),
+                        3, 2, true, new LogId(3, 9), 8, INCARNATION, "moved:7000", Levels.NONE, false, 0),
                 new Message.AppendEntriesResponse(
-                        3, 2, true, new LogId(3, 9), 8, INCARNATION, "", new Levels(1, 7), true, false, 0),
+                        3, 2, true, new LogId(3, 9), 8, INCARNATION, "", new Levels(1, 7), false, 0),
                 new Message.AppendEntriesResponse(
-                        3, 2, true, new LogId(3, 9), 8, INCARNATION, "", Levels.NONE, false, false, 1500),
+                        3, 2, true, new LogId(3, 9), 8, INCARNATION, "", Levels.NONE, false, 1500),
                 new Message.AppendEntriesResponse(
-                        3, 2, true, new LogId(3, 9), 8, INCARNATION, "", Levels.NONE, false, true, 0),
+                        3, 2, true, new LogId(3, 9), 8, INCARNATION, "", Levels.NONE, true, 0),
                 new Message.Introduce(INCARNATION, ClusterId.NONE, 1, -1, List.of(), new Levels(2, 7)));
     }
 }

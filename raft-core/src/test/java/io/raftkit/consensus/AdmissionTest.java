@@ -21,6 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.EntryType;
 import io.raftkit.model.Incarnation;
+import io.raftkit.model.Levels;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.Member;
 import io.raftkit.model.ServerRole;
@@ -37,7 +38,7 @@ class AdmissionTest {
     }
 
     private static Message.Introduce proposal(String of) {
-        return new Message.Introduce(incarnation(of), THREE.clusterId(), 0, 0, endpoints(3));
+        return new Message.Introduce(incarnation(of), THREE.clusterId(), 0, 0, endpoints(3), Levels.NONE);
     }
 
     private static LogEntry entryOf(String id, Configuration configuration) {

@@ -23,57 +23,62 @@ class LevelsTest {
     private static final Levels NEW = new Levels(Levels.SESSIONS, 0);
     private static final Proposal OF_SESSION = new Proposal(request("n1", "open"), Bytes.utf8("open"), true);
 
-    private static Message understands(NodeId from, Levels levels, boolean wantsSessions) {
+    private static Message understands(NodeId from, Levels levels) {
         return new Message.AppendEntriesResponse(
-                2, 0, true, at("2@2"), 2, incarnation(from.value()), "", levels, wantsSessions, false, 0);
+                2, 0, true, at("2@2"), 2, incarnation(from.value()), "", levels, false, 0);
     }
 
     private static Levels inUse(TestCore server) {
         return server.status().configuration().levels();
     }
 
-    /** Its leader may be of a version that takes the request for a command. */
     @Test
-    void aFollowerForwardsNoRequestOfASessionBeforeTheClusterUsesThem() {
-        TestCore follower = TestCore.of(3).start();
-        follower.receives(N2, heartbeat(1, "1@1", 1));
+    void theLeaderRefusesRequestsOfSessionsBeforeTheClusterUsesThem() {
+        TestCore leader = TestCore.of(3).understands(NEW).start().leads();
 
-        List<Effect> effects = follower.steps(new Input.Propose(List.of(OF_SESSION)));
+        assertThat(leader.steps(new Input.Propose(List.of(OF_SESSION))))
+                .containsExactly(new Effect.Reject(List.of(OF_SESSION.id()), Effect.Refusal.UNSUPPORTED, TestCore.N1));
+    }
 
-        assertThat(effects)
-                .containsExactly(new Effect.Reject(List.of(OF_SESSION.id()), Effect.Refusal.UNSUPPORTED, N2));
-        Message.AppendEntriesResponse next = (Message.AppendEntriesResponse)
-                Given.messages(follower.receives(N2, heartbeat(1, "1@1", 1))).get(0);
-        assertThat(next.wantsSessions()).isTrue();
+    @Test
+    void noApplicationVersionIsActivatedAtFeatureLevelZero() {
+        TestCore leader =
+                TestCore.of(3).understands(new Levels(Levels.NEWEST, 3)).start().leads();
+        leader.receives(N2, understands(N2, new Levels(0, 3)));
+        leader.receives(N3, understands(N3, new Levels(0, 3)));
+        leader.after(100).ticks();
+
+        assertThat(inUse(leader)).isEqualTo(Levels.NONE);
     }
 
     @Test
     void theLeaderRaisesTheLevelWhenAllMembersUnderstandIt() {
         TestCore leader = TestCore.of(3).understands(NEW).start().leads();
-        leader.receives(N2, understands(N2, NEW, true));
+        leader.receives(N2, understands(N2, NEW));
+        leader.after(100).ticks();
         assertThat(inUse(leader)).as("n3 has said nothing").isEqualTo(Levels.NONE);
 
-        leader.receives(N3, understands(N3, NEW, false));
-        leader.receives(N3, understands(N3, Levels.NONE, false));
-        leader.receives(N2, understands(N2, NEW, true));
-        assertThat(inUse(leader)).as("n3 has gone back to an older version").isEqualTo(Levels.NONE);
+        leader.receives(N2, understands(N2, Levels.NONE));
+        leader.receives(N3, understands(N3, NEW));
+        leader.after(100).ticks();
+        assertThat(inUse(leader)).as("n2 has gone back to an older version").isEqualTo(Levels.NONE);
 
-        leader.receives(N3, understands(N3, NEW, false));
-        assertThat(only(Effect.Persist.class, leader.receives(N2, understands(N2, NEW, true))))
-                .hasSize(1);
+        leader.receives(N2, understands(N2, NEW));
+        leader.after(100).ticks();
         assertThat(inUse(leader)).isEqualTo(NEW);
     }
 
     @Test
-    void theLevelRisesWithoutASessionToTheHighestThatAllUnderstand() {
+    void theLevelRisesToTheHighestThatAllUnderstand() {
         Levels newest = new Levels(Levels.NEWEST, 3);
         TestCore leader = TestCore.of(3).understands(newest).start().leads();
-        leader.receives(N2, understands(N2, newest, false));
-        leader.receives(N3, understands(N3, NEW, false));
+        leader.receives(N2, understands(N2, newest));
+        leader.receives(N3, understands(N3, NEW));
         leader.after(100).ticks();
-        assertThat(inUse(leader)).as("level 1 waits for a session").isEqualTo(Levels.NONE);
+        assertThat(inUse(leader)).isEqualTo(NEW);
 
-        leader.receives(N3, understands(N3, new Levels(Levels.NEWEST + 1, 0), false));
+        leader.receives(N2, understands(N2, newest));
+        leader.receives(N3, understands(N3, new Levels(Levels.NEWEST + 1, 0)));
         leader.after(100).ticks();
         assertThat(inUse(leader)).isEqualTo(new Levels(Levels.NEWEST, 0));
     }
@@ -89,7 +94,7 @@ class LevelsTest {
         assertThat(firstEntries(newest, newest, newest)).isEqualTo("[NO_OP, CONFIGURATION] " + newest);
         Levels held = new Levels(Levels.SESSIONS, 3);
         assertThat(firstEntries(newest, newest, held)).isEqualTo("[NO_OP, CONFIGURATION] " + held);
-        assertThat(firstEntries(NEW, newest, newest)).isEqualTo("[NO_OP] " + Levels.NONE);
+        assertThat(firstEntries(NEW, newest, newest)).isEqualTo("[NO_OP, CONFIGURATION] " + NEW);
         assertThat(firstEntries(newest, Levels.NONE, newest)).isEqualTo("[NO_OP] " + Levels.NONE);
     }
 
@@ -116,8 +121,8 @@ class LevelsTest {
     void anApplicationVersionIsNotReplicatedWhereFeaturesAreHeldBack() {
         Levels heldBack = new Levels(0, 5);
         TestCore leader = TestCore.of(3).understands(heldBack).start().leads();
-        leader.receives(N2, understands(N2, heldBack, false));
-        leader.receives(N3, understands(N3, heldBack, false));
+        leader.receives(N2, understands(N2, heldBack));
+        leader.receives(N3, understands(N3, heldBack));
         leader.after(100).ticks();
         assertThat(inUse(leader)).isEqualTo(Levels.NONE);
     }
@@ -127,8 +132,8 @@ class LevelsTest {
         Levels newest = new Levels(Levels.NEWEST, 3);
         TestCore leader =
                 TestCore.of(3).understands(newest).withholdsVersion().start().leads();
-        leader.receives(N2, understands(N2, newest, false));
-        leader.receives(N3, understands(N3, newest, false));
+        leader.receives(N2, understands(N2, newest));
+        leader.receives(N3, understands(N3, newest));
         leader.after(100).ticks();
         assertThat(inUse(leader)).isEqualTo(new Levels(Levels.NEWEST, 0));
 
@@ -138,7 +143,7 @@ class LevelsTest {
                 .isZero();
 
         leader.commitsWith(N2);
-        leader.receives(N2, understands(N2, newest, false));
+        leader.receives(N2, understands(N2, newest));
         leader.after(100).ticks();
         assertThat(inUse(leader)).isEqualTo(newest);
     }

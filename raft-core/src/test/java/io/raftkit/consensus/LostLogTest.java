@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Incarnation;
+import io.raftkit.model.Levels;
 import io.raftkit.model.Member;
 import io.raftkit.model.ServerRole;
 import java.util.List;
@@ -99,9 +100,13 @@ class LostLogTest {
         Configuration proposed = Configuration.bootstrap(
                 List.of(new Member(N1, "n1:7000", NEW_LIFE), Given.member("n2"), Given.member("n3")));
         for (var peer : List.of(N2, N3)) {
-            server.receives(peer, new Message.Introduce(incarnation(peer.value()), ClusterId.NONE, 0, 0, endpoints(3)));
             server.receives(
-                    peer, new Message.Introduce(incarnation(peer.value()), proposed.clusterId(), 0, 0, endpoints(3)));
+                    peer,
+                    new Message.Introduce(incarnation(peer.value()), ClusterId.NONE, 0, 0, endpoints(3), Levels.NONE));
+            server.receives(
+                    peer,
+                    new Message.Introduce(
+                            incarnation(peer.value()), proposed.clusterId(), 0, 0, endpoints(3), Levels.NONE));
         }
         assertThat(server.status().role()).isEqualTo(ServerRole.NEWCOMER);
 
@@ -129,6 +134,7 @@ class LostLogTest {
         TestCore server = withItsSnapshot();
         server.persistsEverything();
         assertThat(server.timesOut())
-                .contains(Given.send(N2, new Message.Introduce(NEW_LIFE, ClusterId.NONE, 1, 0, endpoints(3))));
+                .contains(Given.send(
+                        N2, new Message.Introduce(NEW_LIFE, ClusterId.NONE, 1, 0, endpoints(3), Levels.NONE)));
     }
 }

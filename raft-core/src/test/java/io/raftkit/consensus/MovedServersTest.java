@@ -27,7 +27,7 @@ class MovedServersTest {
 
     private static Message acknowledgement(String match, String address) {
         return new Message.AppendEntriesResponse(
-                2, 0, true, at(match), at(match).index(), incarnation("n1"), address, Levels.NONE, false, false, 0);
+                2, 0, true, at(match), at(match).index(), incarnation("n1"), address, Levels.NONE, false, 0);
     }
 
     private String recorded(NodeId id) {

@@ -17,6 +17,7 @@ import io.raftkit.model.ClockReading;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
+import io.raftkit.model.Levels;
 import io.raftkit.model.LogId;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
@@ -114,7 +115,7 @@ class NewServersTest {
         leader.changesTo(committed.without(N3));
         assertThat(leader.status().configurationIndex()).isEqualTo(5);
 
-        Message asks = new Message.Introduce(incarnation("n4"), ClusterId.NONE, 7, 0, List.of());
+        Message asks = new Message.Introduce(incarnation("n4"), ClusterId.NONE, 7, 0, List.of(), Levels.NONE);
 
         assertThat(leader.receives(N4, asks)).contains(send(N4, new Message.IntroduceResponse(committed, 4, 7)));
     }

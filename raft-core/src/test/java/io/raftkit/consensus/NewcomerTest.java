@@ -17,6 +17,7 @@ import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.HardState;
+import io.raftkit.model.Levels;
 import io.raftkit.model.LogId;
 import io.raftkit.model.Member;
 import io.raftkit.model.ServerRole;
@@ -138,7 +139,7 @@ class NewcomerTest {
         server.receives(N2, introduction("n2"));
         assertThat(server.receives(TestCore.N4, from("n4", ClusterId.NONE, 40, 0)))
                 .containsExactly(send(TestCore.N4, from("n1", ClusterId.NONE, FIRST, 40)));
-        assertThat(server.receives(TestCore.N4, ofOlderVersion("n4", ClusterId.NONE)))
+        assertThat(server.receives(TestCore.N4, new Message.Introduce(incarnation("n4"), ClusterId.NONE)))
                 .isEmpty();
         assertThat(server.status().role()).isEqualTo(ServerRole.NEWCOMER);
     }
@@ -292,7 +293,7 @@ class NewcomerTest {
 
     /** A message of n2's present incarnation or of its former one, which has the nonce 20, or of n3. */
     static Message from(String sender, ClusterId proposed, long nonce, long echo) {
-        return new Message.Introduce(incarnation(sender), proposed, nonce, echo, endpoints(3));
+        return new Message.Introduce(incarnation(sender), proposed, nonce, echo, endpoints(3), Levels.NONE);
     }
 
     /**
@@ -386,7 +387,7 @@ class NewcomerTest {
     private static Message listing(String sender, ClusterId proposed, String... others) {
         Stream<String> all = Stream.concat(Stream.of("n1=n1:7000", "n2=n2:7000"), Stream.of(others));
         return new Message.Introduce(
-                incarnation(sender), proposed, 0, 0, all.map(Endpoint::parse).toList());
+                incarnation(sender), proposed, 0, 0, all.map(Endpoint::parse).toList(), Levels.NONE);
     }
 
     /** The cluster's id covers incarnations only, so both propose the same one. */
@@ -411,12 +412,13 @@ class NewcomerTest {
     @Test
     void aServerThatHasTheListOfAnotherGetsNoFurtherAnswer() {
         TestCore server = newcomer();
-        Message first = new Message.Introduce(incarnation("n4"), ClusterId.NONE, 7, 0, endpoints(3));
+        Message first = new Message.Introduce(incarnation("n4"), ClusterId.NONE, 7, 0, endpoints(3), Levels.NONE);
         Message.Introduce answer = (Message.Introduce)
                 only(Effect.Send.class, server.receives(N4, first)).get(0).message();
         assertThat(answer.echo()).isEqualTo(7);
 
-        Message second = new Message.Introduce(incarnation("n4"), ClusterId.NONE, 8, answer.nonce(), endpoints(3));
+        Message second =
+                new Message.Introduce(incarnation("n4"), ClusterId.NONE, 8, answer.nonce(), endpoints(3), Levels.NONE);
         assertThat(server.receives(N4, second)).isEmpty();
     }
 
@@ -428,26 +430,6 @@ class NewcomerTest {
         assertThat(server.receives(N3, listing("n3", ClusterId.NONE)))
                 .contains(new Effect.MembersDiffer(List.of(
                         "n1 does not list n4, n2 lists n4=n4:7000", "n1 lists n3=n3:7000, n3 does not list n3")));
-    }
-
-    private static Message ofOlderVersion(String sender, ClusterId proposed) {
-        return new Message.Introduce(incarnation(sender), proposed, 50, FIRST + 1);
-    }
-
-    /** A server of an older version does not compare lists, and may write other addresses. */
-    @Test
-    void theFirstEntryOfAMemberWithAnOlderVersionIsAdopted() {
-        ClusterId same = configuration(3).clusterId();
-        Configuration theirs = Configuration.bootstrap(
-                List.of(Given.member("n1"), Given.member("n2").at("n2:9"), Given.member("n3")));
-        TestCore server = newcomer();
-        server.receives(N3, proposal("n3"));
-        server.receives(N2, ofOlderVersion("n2", ClusterId.NONE));
-        server.receives(N3, proposal("n3"));
-        assertThat(server.receives(N2, ofOlderVersion("n2", same))).noneMatch(Effect.Persist.class::isInstance);
-
-        server.receives(N2, new Message.IntroduceResponse(theirs, 1, FIRST + 1));
-        assertThat(server.status().configuration()).isEqualTo(theirs);
     }
 
     /** Its user has added it to the lists of all members after their cluster had begun. */

@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
+import io.raftkit.model.Levels;
 import io.raftkit.model.ServerRole;
 import io.raftkit.model.Suffrage;
 import java.util.List;
@@ -207,7 +208,8 @@ class RemovalTest {
     /** A late answer could otherwise arrive after it was added. */
     @Test
     void aServerThatWaitsToBeAddedIsNotToldOfARemoval() {
-        Message introduction = new Message.Introduce(Given.incarnation("n4"), ClusterId.NONE, 42, 0);
+        Message introduction =
+                new Message.Introduce(Given.incarnation("n4"), ClusterId.NONE, 42, 0, List.of(), Levels.NONE);
         assertThat(Given.messages(leader.receives(N4, introduction)))
                 .hasOnlyElementsOfType(Message.IntroduceResponse.class);
     }

@@ -81,11 +81,6 @@ final class Tap implements Transport {
     }
 
     @Override
-    public boolean knowsMessage(Message message) {
-        return transport.knowsMessage(message);
-    }
-
-    @Override
     public void send(NodeId to, Envelope envelope) {
         if (isKept.test(envelope.message())) {
             kept.add(new Sent(to, envelope));

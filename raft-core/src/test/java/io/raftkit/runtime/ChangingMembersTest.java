@@ -40,8 +40,9 @@ class ChangingMembersTest {
 
     private long change(UnaryOperator<Configuration> how) {
         NodeStatus status = cluster.leader().status();
-        return cluster.get(
-                cluster.leader().changeMembership(how.apply(status.configuration()), status.configurationIndex()));
+        return cluster.get(cluster.leader()
+                .administration()
+                .changeMembership(how.apply(status.configuration()), status.configurationIndex()));
     }
 
     private RaftNode join(String id, Suffrage suffrage, String through) {
@@ -120,7 +121,8 @@ class ChangingMembersTest {
         NodeStatus before = cluster.leader().status();
         Configuration target = before.configuration()
                 .with(before.configuration().member(follower.id()).orElseThrow().with(Suffrage.OBSERVER));
-        CompletableFuture<Long> change = cluster.leader().changeMembership(target, before.configurationIndex());
+        CompletableFuture<Long> change =
+                cluster.leader().administration().changeMembership(target, before.configurationIndex());
         // Both are on their way to the leader when the follower receives the new configuration.
         CompletableFuture<Bytes> write = follower.propose(Bytes.utf8("a"));
         CompletableFuture<Bytes> read = follower.query(Bytes.EMPTY);
@@ -231,6 +233,7 @@ class ChangingMembersTest {
         NodeStatus status = cluster.leader().status();
         change(configuration -> configuration.with(Member.joining(endpoint("n4"), Suffrage.OBSERVER)));
         CompletableFuture<Long> second = cluster.leader()
+                .administration()
                 .changeMembership(status.configuration().without(NodeId.of("n1")), status.configurationIndex());
         cluster.pass(VirtualCluster.HEARTBEAT);
         assertThatThrownBy(second::join).hasCauseInstanceOf(ConfigurationConflictException.class);

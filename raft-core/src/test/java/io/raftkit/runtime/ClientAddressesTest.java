@@ -2,6 +2,7 @@ package io.raftkit.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkit.OldLevels;
 import io.raftkit.consensus.Message;
 import io.raftkit.fixtures.Counter;
 import io.raftkit.fixtures.VirtualCluster;
@@ -28,11 +29,12 @@ class ClientAddressesTest {
     private void start(String id, int newestFeatures, String address) {
         cluster.start(
                         id,
-                        node -> node.members(IDS.stream()
-                                        .map(VirtualCluster::endpoint)
-                                        .toList())
-                                .stateMachine(new Counter())
-                                .newestFeatures(newestFeatures)
+                        node -> OldLevels.upTo(
+                                        newestFeatures,
+                                        node.members(IDS.stream()
+                                                        .map(VirtualCluster::endpoint)
+                                                        .toList())
+                                                .stateMachine(new Counter()))
                                 .transport(cluster.losing(id, message -> isLost.test(message))))
                 .advertiseClientPort(address);
     }

@@ -2,6 +2,7 @@ package io.raftkit.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkit.OldLevels;
 import io.raftkit.RaftNode;
 import io.raftkit.RaftNodeBuilder;
 import io.raftkit.Session;
@@ -48,7 +49,7 @@ class DifferingReplicasTest {
     private final List<String> receivers = new ArrayList<>();
 
     /** What a transport throws that does not know the messages; null if it knows them. */
-    private @Nullable Throwable ofOlderTransport;
+    private @Nullable Throwable ofTransport;
 
     @AfterEach
     void close() {
@@ -105,8 +106,8 @@ class DifferingReplicasTest {
                             && (envelope.message() instanceof Message.RequestChecksums
                                     || envelope.message() instanceof Message.ChecksumsResponse)) {
                         receivers.add(arguments[0].toString());
-                        if (ofOlderTransport != null) {
-                            throw ofOlderTransport;
+                        if (ofTransport != null) {
+                            throw ofTransport;
                         }
                     }
                     return method.invoke(transport, arguments);
@@ -286,7 +287,7 @@ class DifferingReplicasTest {
 
     @Test
     void anOlderMemberGetsNoMessagesWhileTheOthersAreCompared() {
-        startAll((id, node) -> node.stateMachine(random(id)).newestFeatures(id.equals("n3") ? 1 : 2));
+        startAll((id, node) -> OldLevels.upTo(id.equals("n3") ? 1 : 2, node.stateMachine(random(id))));
         writeAndWait(3);
 
         assertThat(receivers).doesNotContain("n3");
@@ -333,7 +334,7 @@ class DifferingReplicasTest {
     @ParameterizedTest
     @MethodSource("refusals")
     void aTransportThatCannotSendTheMessagesStopsNoNode(Throwable refusal) {
-        ofOlderTransport = refusal;
+        ofTransport = refusal;
         startAll((id, node) -> node);
         writeAndWait(3);
 

@@ -3,6 +3,7 @@ package io.raftkit.runtime;
 import static io.raftkit.fixtures.VirtualCluster.endpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkit.OldLevels;
 import io.raftkit.RaftNode;
 import io.raftkit.consensus.Message;
 import io.raftkit.fixtures.VirtualCluster;
@@ -117,8 +118,7 @@ class JoinRequestsTest {
         String through = cluster.follower("n1", "n2", "n3");
         RaftNode joining = cluster.start(
                 "n4",
-                builder -> builder.admission(new Password("right"))
-                        .newestFeatures(0)
+                builder -> OldLevels.upTo(0, builder.admission(new Password("right")))
                         .join(endpoint("n4"), endpoint(through)));
 
         cluster.pass(VirtualCluster.ELECTION_TIMEOUT);

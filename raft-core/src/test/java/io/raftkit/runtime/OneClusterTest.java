@@ -12,6 +12,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
+import io.raftkit.model.Levels;
 import io.raftkit.model.NodeHealth.Cause;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Risk;
@@ -78,7 +79,8 @@ class OneClusterTest {
             if (method.getName().equals("start") && arguments[1] instanceof Transport.Receiver node) {
                 arguments[1] = (Transport.Receiver) (from, envelope) -> {
                     if (envelope.message() instanceof Message.Introduce full) {
-                        Message bare = new Message.Introduce(full.incarnation(), ClusterId.NONE, full.nonce(), 0);
+                        Message bare = new Message.Introduce(
+                                full.incarnation(), ClusterId.NONE, full.nonce(), 0, List.of(), Levels.NONE);
                         node.receive(from, new Envelope(envelope.group(), ClusterId.NONE, bare));
                     }
                 };

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.Consistency;
+import io.raftkit.OldLevels;
 import io.raftkit.RaftNode;
 import io.raftkit.RaftNodeBuilder;
 import io.raftkit.Session;
@@ -102,7 +103,7 @@ class RaisedLevelTest {
     /** n1 replays no ended session, n2 has one in a snapshot of the new release, and n3 replays one. */
     @Test
     void aStateMachineThatIsAddedTogetherWithTheLevelBeginsEmptyEverywhere() {
-        startAll(node -> node.newestFeatures(Levels.SESSIONS).stateMachine(two()));
+        startAll(node -> OldLevels.upTo(Levels.SESSIONS, node).stateMachine(two()));
         cluster.get(cluster.leader().propose(MachinePrefix.of("b").header()));
         endASession();
         cluster.get(cluster.node("n1").snapshot());
@@ -124,7 +125,7 @@ class RaisedLevelTest {
 
     @Test
     void aChangeOfMembersDoesNotConflictWithTheRaiseButWithAnotherChange() {
-        startAll(node -> node.newestFeatures(Levels.SESSIONS));
+        startAll(node -> OldLevels.upTo(Levels.SESSIONS, node));
         NodeStatus before = cluster.leader().status();
         IDS.forEach(id -> restart(id, node -> node));
         RaftNode leader = cluster.leader();
@@ -142,8 +143,8 @@ class RaisedLevelTest {
 
     @Test
     void negativeLevelIsRefusedByTheNameOfItsSetting() {
-        assertThatThrownBy(() -> RaftNode.builder().newestFeatures(-1))
-                .hasMessage("newestFeatures must not be negative, but is -1");
+        assertThatThrownBy(() -> RaftNode.builder().newestFeatures(2))
+                .hasMessageContainingAll("must be at least 3, not 2", "remove the setting");
         assertThatThrownBy(() -> RaftNode.builder().applicationVersion(-1))
                 .hasMessage("applicationVersion must not be negative, but is -1");
     }

@@ -2,6 +2,7 @@ package io.raftkit.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkit.OldLevels;
 import io.raftkit.RaftNode;
 import io.raftkit.RaftNodeBuilder;
 import io.raftkit.Session;
@@ -107,12 +108,13 @@ class RangeEndsTest {
         return Stream.of(
                 Named.of(
                         "lowest",
-                        node -> node.linger(Duration.ZERO)
-                                .checkpointTimeout(Duration.ZERO)
-                                .keepVoters(1)
-                                .replaceAfter(Duration.ofNanos(1))
-                                .removeAfter(Duration.ofNanos(1))
-                                .newestFeatures(0)),
+                        node -> OldLevels.upTo(
+                                0,
+                                node.linger(Duration.ZERO)
+                                        .checkpointTimeout(Duration.ZERO)
+                                        .keepVoters(1)
+                                        .replaceAfter(Duration.ofNanos(1))
+                                        .removeAfter(Duration.ofNanos(1)))),
                 Named.of(
                         "highest",
                         node -> node.linger(Duration.ofMillis(10))

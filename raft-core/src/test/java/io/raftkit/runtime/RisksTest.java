@@ -2,6 +2,7 @@ package io.raftkit.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkit.OldLevels;
 import io.raftkit.RaftNode;
 import io.raftkit.RaftNodeBuilder;
 import io.raftkit.StateMachines;
@@ -181,7 +182,7 @@ class RisksTest {
 
     @Test
     void aDeliberateHoldIsNoAlarmWhileItsMemberRuns() {
-        RaftNode n3 = startAll(node -> node, node -> node.newestFeatures(1));
+        RaftNode n3 = startAll(node -> node, node -> OldLevels.upTo(1, node));
         passMinutes(61);
         assertRisk(n3, Kind.VERSION_HELD, "newestFeatures(1)");
         assertRisk(cluster.leader(), Kind.VERSION_HELD, "[n3]");
@@ -194,11 +195,11 @@ class RisksTest {
     @Test
     void aVersionThatAllHoldIsNoAlarmBelowFeatureLevelThree() {
         startAll(
-                node -> node.newestFeatures(2).applicationVersion(1),
-                node -> node.newestFeatures(2).applicationVersion(1));
+                node -> OldLevels.upTo(2, node).applicationVersion(1),
+                node -> OldLevels.upTo(2, node).applicationVersion(1));
         for (String id : List.of("n1", "n2", "n3")) {
             cluster.stop(id);
-            start(id, node -> node.newestFeatures(2).applicationVersion(2).holdVersion(true));
+            start(id, node -> OldLevels.upTo(2, node).applicationVersion(2).holdVersion(true));
             passMinutes(1);
         }
         passMinutes(61);

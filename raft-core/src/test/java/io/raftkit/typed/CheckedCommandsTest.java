@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.Consistency;
+import io.raftkit.OldLevels;
 import io.raftkit.RaftNode;
 import io.raftkit.RaftNodeBuilder;
 import io.raftkit.Session;
@@ -100,8 +101,7 @@ class CheckedCommandsTest {
     private RaftNode start(int features, Supplier<StateMachine> machine) {
         IDS.forEach(id -> start(
                 id,
-                builder -> builder.stateMachine(machine.get())
-                        .newestFeatures(features)
+                builder -> OldLevels.upTo(features, builder.stateMachine(machine.get()))
                         .applicationVersion(1)));
         cluster.await(() -> IDS.stream()
                 .allMatch(
@@ -269,7 +269,9 @@ class CheckedCommandsTest {
     void nothingIsStampedBelowLevelTwo() {
         Recorder machine = new Recorder();
         RaftNode node = cluster.start(
-                "n1", builder -> builder.members("n1=n1").stateMachine(machine).newestFeatures(Levels.SESSIONS));
+                "n1",
+                builder ->
+                        OldLevels.upTo(Levels.SESSIONS, builder.members("n1=n1").stateMachine(machine)));
         cluster.await(() -> node.status().isLeader());
 
         cluster.get(cluster.get(Session.open(node)).propose(Bytes.utf8("check")));

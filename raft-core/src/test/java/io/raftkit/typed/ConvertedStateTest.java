@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkit.OldLevels;
 import io.raftkit.RaftNode;
 import io.raftkit.fixtures.Holder;
 import io.raftkit.fixtures.VirtualCluster;
@@ -61,13 +62,15 @@ class ConvertedStateTest {
     private RaftNode start(String id, Holder<?> machine, int version) {
         RaftNode node = cluster.start(
                 id,
-                builder -> (IDS.contains(id)
-                                ? builder.members(IDS.stream()
-                                        .map(VirtualCluster::endpoint)
-                                        .toList())
-                                : builder.join(VirtualCluster.endpoint(id), VirtualCluster.endpoint("n1")))
-                        .stateMachine(PROTOCOL.stateMachine(machine))
-                        .newestFeatures(features)
+                builder -> OldLevels.upTo(
+                                features,
+                                (IDS.contains(id)
+                                                ? builder.members(IDS.stream()
+                                                        .map(VirtualCluster::endpoint)
+                                                        .toList())
+                                                : builder.join(
+                                                        VirtualCluster.endpoint(id), VirtualCluster.endpoint("n1")))
+                                        .stateMachine(PROTOCOL.stateMachine(machine)))
                         .applicationVersion(version));
         cluster.pass(ELECTION_TIMEOUT.multipliedBy(4));
         return node;

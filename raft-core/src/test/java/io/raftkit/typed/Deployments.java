@@ -3,6 +3,7 @@ package io.raftkit.typed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkit.OldLevels;
 import io.raftkit.RaftNode;
 import io.raftkit.RaftNodeBuilder;
 import io.raftkit.error.InvalidRequestException;
@@ -51,8 +52,7 @@ abstract class Deployments {
             } else {
                 builder.join(VirtualCluster.endpoint(id), VirtualCluster.endpoint("n1"));
             }
-            return settings.apply(builder.stateMachine(machine(id, version))
-                    .newestFeatures(features)
+            return settings.apply(OldLevels.upTo(features, builder.stateMachine(machine(id, version)))
                     .applicationVersion(declared));
         });
     }

@@ -94,7 +94,8 @@ final class IncomingMoves {
             issue(key, now);
         } else if (!isValid(key, request.ticket())) {
             refuse(key, "it has restarted or removed the replica since this move began");
-        } else if (creating.size() < MAX_CREATIONS && !awaitsOrder(key)) {
+        } else if (creating.size() < MAX_CREATIONS && provisional.hasOrder(key.move())) {
+            // Without the order, this host would not delete the replica if the move failed.
             creating.put(group, key);
             var unused = provisional.expect(request.move()).whenComplete((nothing, failure) -> {
                 Optional<String> obstacle =
@@ -121,15 +122,6 @@ final class IncomingMoves {
     private boolean isValid(Key key, long number) {
         Ticket ticket = tickets.get(key);
         return ticket != null && ticket.number() == number;
-    }
-
-    /**
-     * Whether the move's {@link PlacementMessage.Order} may still arrive. Without the order, this host would not delete
-     * the replica if the move failed. The wait is limited, because a host of 0.3.0 sends no order.
-     */
-    private boolean awaitsOrder(Key key) {
-        Ticket ticket = tickets.get(key);
-        return ticket != null && !provisional.hasOrder(key.move()) && !context.isOver(ticket.issuedAt(), 1);
     }
 
     /**

@@ -52,7 +52,7 @@ final class ProvisionalReplicas {
 
     /**
      * Stores the move's {@link Order}, and completes on the placement loop when the replica may be created. Stores
-     * nothing if the move replaces a lost replica on this host, or has no order, as when a host of 0.3.0 requests it.
+     * nothing if the move replaces a lost replica on this host.
      */
     CompletableFuture<Void> expect(long move) {
         Order order = moves.order(move).filter(each -> !each.isRepair()).orElse(null);

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *     so says nothing about the state
  * @param unordered a digest of the captured bytes that ignores their order
  * @param json the hash of the JSON of the declared states (immutable values that RaftKit encodes itself); {@link #NONE}
- *     if there are none. Release 0.5.0 sends nothing after this, so its further components are 0
+ *     if there are none
  * @param declared the hash of the values of the declared states; {@link #NONE} if there are none
  * @param whole like {@code strict}, but a capture that is only a declared state counts by its value
  * @param jdk the version of the JDK that wrote the captures; 0 if one is compressed
@@ -32,10 +32,10 @@ import org.jspecify.annotations.Nullable;
 public record StateHash(long index, long strict, StateDigest unordered, long json, long declared, long whole, int jdk) {
     public static final long NONE = 0;
 
-    /** The length in release 0.5.0, which ignores further bytes. */
-    private static final int FORMER_BYTES = 3 * Long.BYTES + StateDigest.BYTES;
+    /** Where {@code unordered} ends in the encoding. */
+    private static final int END_OF_DIGEST = 3 * Long.BYTES + StateDigest.BYTES;
 
-    public static final int BYTES = FORMER_BYTES + 3 * Long.BYTES + Integer.BYTES;
+    public static final int BYTES = END_OF_DIGEST + 3 * Long.BYTES + Integer.BYTES;
 
     /** Computes one {@link StateHash} from the captures of one or more state machines, which are added in order. */
     public static final class Builder {
@@ -187,19 +187,17 @@ public record StateHash(long index, long strict, StateDigest unordered, long jso
 
     /** Whether the declared states are proven equal. */
     public boolean hasSameDeclaredStates(StateHash other) {
-        return json == other.json || (declared != NONE && declared == other.declared);
+        return json == other.json || declared == other.declared;
     }
 
     /**
-     * Whether the declared states have equal schemas, and are proven different. Release 0.5.0 hashes only their JSON,
-     * which also changes with the order of fields and with the JDK, so its captures must differ in content too.
+     * Whether the declared states have equal schemas, and are proven different.
      */
     public boolean differsExactlyFrom(StateHash other) {
         return unordered.parts() == other.unordered.parts()
                 && json != NONE
                 && other.json != NONE
-                && !hasSameDeclaredStates(other)
-                && (other.declared != NONE || differsInContentFrom(other));
+                && !hasSameDeclaredStates(other);
     }
 
     /**
@@ -217,25 +215,22 @@ public record StateHash(long index, long strict, StateDigest unordered, long jso
     }
 
     public void writeTo(ByteBuffer target) {
-        // Release 0.5.0 expects the hash of the JSON in third place, and would take another hash there as a proof.
+        // The third place is unused, and stays for the layout that release 0.9.0 reads.
         unordered.encode().writeTo(target.putLong(index).putLong(strict).putLong(NONE));
         target.putLong(json).putLong(declared).putLong(whole).putInt(jdk);
     }
 
     /** Null if the bytes begin with no hash that this version can read. */
     public static @Nullable StateHash decode(Bytes bytes) {
-        StateDigest unordered = bytes.length() < FORMER_BYTES
+        StateDigest unordered = bytes.length() < BYTES
                 ? null
-                : StateDigest.decode(bytes.slice(0, FORMER_BYTES).slice(3 * Long.BYTES));
+                : StateDigest.decode(bytes.slice(0, END_OF_DIGEST).slice(3 * Long.BYTES));
         if (unordered == null) {
             return null;
         }
         long index = bytes.longAt(0);
         long strict = bytes.longAt(8);
-        Bytes rest = bytes.slice(FORMER_BYTES);
-        return bytes.length() < BYTES
-                ? new StateHash(index, strict, unordered, bytes.longAt(16), NONE, NONE, 0)
-                : new StateHash(
-                        index, strict, unordered, rest.longAt(0), rest.longAt(8), rest.longAt(16), rest.intAt(24));
+        Bytes rest = bytes.slice(END_OF_DIGEST);
+        return new StateHash(index, strict, unordered, rest.longAt(0), rest.longAt(8), rest.longAt(16), rest.intAt(24));
     }
 }

@@ -8,8 +8,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request for a {@link StateHash}, or the answer. It travels in a {@link ChecksumsResponse} without entries, which
- * earlier releases ignore: a new kind of message would break programs that switch over all kinds.
+ * A request for a {@link StateHash}, or the answer. It travels in a {@link ChecksumsResponse} without entries.
  *
  * @param wanted the entry after which the receiver should hash its state, {@link #ONLY_ANSWER} or {@link #NO_ANSWER}
  * @param copiedAt the last entry that the sender may have got in another member's snapshot, or that was accepted

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 @NodeScope
 final class InitialStateComparison {
-    /** Requests the initial digest, encoded as an empty range of entries. Earlier releases answer without checksums. */
+    /** Requests the initial digest, encoded as an empty range of entries.  */
     static final RequestChecksums REQUEST = new RequestChecksums(2, 0, null);
 
     private static final Logger LOG = LoggerFactory.getLogger(InitialStateComparison.class);

@@ -162,8 +162,8 @@ public final class ReplicaComparison {
     }
 
     /**
-     * Whether a follower can be asked for checksums. Older releases are not asked, because they would log each request
-     * as unknown.
+     * Whether a follower can be asked for checksums. Below {@link Levels#REVISED_RULES}, replicas are not
+     * compared.
      */
     private Reach reach(RaftCore.Replica follower, int featuresInUse) {
         if (Math.max(featuresInUse, follower.levels().features()) < Levels.REVISED_RULES) {
@@ -345,8 +345,7 @@ public final class ReplicaComparison {
     }
 
     /**
-     * Runs a task on the apply loop. If the task throws, the comparison ends, but the node keeps running. Some
-     * {@link Error}s are caught too: an older transport may throw one when its switch meets an unknown message type.
+     * Runs a task on the apply loop. If the task throws, the comparison ends, but the node keeps running.
      */
     private void execute(Runnable task) {
         apply.execute(lifecycle.guard(() -> {

@@ -180,8 +180,8 @@ final class Suspicion {
             undecided(open, open.majority());
         } else if (!open.isReported() && (idleSteps > MAX_IDLE_STEPS || steps > MAX_STEPS)) {
             evidence = evidence.isEmpty()
-                    ? "The states could not be compared yet: that needs other members that answer, run RaftKit 0.5.0"
-                            + " or later, and capture their states"
+                    ? "The states could not be compared yet: that needs other members that answer, and capture their"
+                            + " states"
                     : evidence;
             undecided(open, open.majority());
         }

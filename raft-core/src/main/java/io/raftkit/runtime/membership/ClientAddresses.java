@@ -4,7 +4,6 @@ import io.raftkit.consensus.Message;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
-import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
@@ -20,8 +19,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The addresses at which the members serve clients. They are not in the log, because they can change with each start
@@ -31,7 +28,6 @@ import org.slf4j.LoggerFactory;
  */
 @NodeScope
 public final class ClientAddresses {
-    private static final Logger LOG = LoggerFactory.getLogger(ClientAddresses.class);
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
     private static final int CHECKS_PER_REPEAT = 10;
 
@@ -113,17 +109,14 @@ public final class ClientAddresses {
         if (!lifecycle.isRunning()) {
             return;
         }
-        // Older versions would log each message as unknown. A message without a cluster could reach a former one.
-        boolean maySend =
-                peers.features() >= Levels.REVISED_RULES && !peers.cluster().equals(ClusterId.NONE);
+        // A message without a cluster could reach a former one.
+        boolean maySend = !peers.cluster().equals(ClusterId.NONE);
         List<NodeId> members = maySend ? peers.members() : List.of();
         boolean isNew = hasNews.getAndSet(false) || !members.equals(told);
         if (isNew || (isPaused ? hasPassed(QUIET_REPEAT) : ++checks % CHECKS_PER_REPEAT == 0)) {
             told = members;
             repeats = isNew ? 0 : Math.min(repeats + 1, REPEATS_OF_NEWS);
-            if (!send()) {
-                return;
-            }
+            send();
         }
         isPaused = quiet.isQuiet() && repeats == REPEATS_OF_NEWS;
         if (isPaused) {
@@ -147,17 +140,10 @@ public final class ClientAddresses {
         return raft.nanoTime() - sentAt >= time.toNanos();
     }
 
-    /** Sends this node's address, and returns whether the transport can do that. */
-    private boolean send() {
+    private void send() {
         sentAt = raft.nanoTime();
         Message own = new Message.ClientAddress(
                 Objects.requireNonNull(known.get(self)).address());
-        try {
-            told.forEach(member -> peers.send(member, own));
-            return true;
-        } catch (RuntimeException | LinkageError e) { // the transport predates the ClientAddress message
-            LOG.warn("Clients cannot learn the address of {} from other members: {}", self, e.toString());
-            return false;
-        }
+        told.forEach(member -> peers.send(member, own));
     }
 }

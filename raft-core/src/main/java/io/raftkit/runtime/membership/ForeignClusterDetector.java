@@ -40,12 +40,11 @@ public final class ForeignClusterDetector {
     /** A server of another cluster is no longer reported after this time without contact. */
     private static final Duration MEMORY = Duration.ofSeconds(30);
 
-    /** A message that every release ignores. Sending it makes both transports compare their cluster ids. */
+    /** A message that the receiver ignores. Sending it makes both transports compare their cluster ids. */
     private static final Message GREETING = new Message.ReadIndexResponse(List.of(), Message.ReadIndexResponse.REFUSED);
 
     /**
-     * Asks a member to send {@link #GREETING} to the other members, since a follower talks only to its leader. Has no
-     * effect before 0.4.0.
+     * Asks a member to send {@link #GREETING} to the other members, since a follower talks only to its leader.
      */
     private static final Message CALL_TO_GREET = new Message.ReadIndex(List.of(), false);
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The leader therefore sends its committed configuration in an {@code IntroduceResponse}. The {@code echo} field of
  * that message normally repeats the nonce of the request that it answers. Here it holds a value that is derived from
- * the stale incarnation and matches no nonce, so earlier releases and other incarnations treat the message as a late
+ * the stale incarnation and matches no nonce, so other incarnations treat the message as a late
  * answer. This class only reports; the algorithm already excludes the member. Thread-safe.
  */
 @NodeScope

@@ -129,7 +129,7 @@ public final class PendingChanges {
         }
     }
 
-    /** Forwards a change to the leader, once. The timeout also covers older releases, which ignore such requests. */
+    /** Forwards a change to the leader, once.  */
     private void forward(Message.Change change, NodeId leader) {
         peers.send(leader, new Message.ForwardProposals(List.of(), List.of(change)));
         RequestId id = change.id();

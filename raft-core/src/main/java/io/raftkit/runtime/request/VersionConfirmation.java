@@ -76,7 +76,7 @@ final class VersionConfirmation {
         }
         if (levels.features() < Levels.SHAPES) {
             return Optional.of("that needs feature level " + Levels.SHAPES + ", and the cluster is at "
-                    + levels.features() + ". Upgrade every member and remove newestFeatures, or remove holdVersion");
+                    + levels.features() + ". Start all members, so that the level rises, or remove holdVersion");
         }
         return node.rollout().declarations().objectionTo(version, configuration);
     }

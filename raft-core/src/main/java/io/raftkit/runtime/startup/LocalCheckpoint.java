@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 public record LocalCheckpoint(
         SnapshotStore store, CheckpointFile file, @Nullable Boolean isAllowed)
         implements SnapshotStore, CheckpointStore, Checkpoint.OptIn, RiskSource, Verifiable {
-    /** Hidden, so that earlier releases do not mistake it for another program's file. */
+
     public static final String FILE_NAME = ".raft-checkpoint";
 
     /** Wraps the store of a starting node, if necessary. No other node may use {@code directory}. */

@@ -31,7 +31,7 @@ public record LogBinding(Path directory, boolean isOfDefaultLog) implements Mark
         this(directory, false);
     }
 
-    /** The binding file. It is hidden, so that earlier releases do not mistake it for another program's file. */
+    /** The binding file. */
     public Path file() {
         return directory.resolve(".log-incarnation");
     }

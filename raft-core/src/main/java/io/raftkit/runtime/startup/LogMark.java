@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A fact about a log that is stored in place of its vote. Term and vote are the only values that every store, also one
- * written for 0.1.0, replaces atomically and in order with its entries. See ADR 0053, and
+ * A fact about a log that is stored in place of its vote. Term and vote are the only values that every store
+ * replaces atomically and in order with its entries. See ADR 0053, and
  * {@code docs/internals/FORMATS.md}.
  *
  * <p>The marks that make a log unusable have term 0. Releases that know no marks refuse such a log too, because its

@@ -15,8 +15,7 @@ import java.util.stream.Stream;
 
 /**
  * The persistent record of a divergence, kept as the snapshot store's note. It stays after the state was replaced,
- * because the store may still have a snapshot of the wrong state. Release 0.4.0 can read it, and takes the fields in
- * brackets for a part of the description.
+ * because the store may still have a snapshot of the wrong state.
  *
  * @param replacedAt the divergence concerns only snapshots before this entry; 0 if it concerns the current state
  * @param copiedAt see {@link ConditionTracker#copiedAt}

@@ -71,7 +71,7 @@ class SharedTransportTest {
     }
 
     @Test
-    void aLoneNodeGetsOnlyMessagesThatOlderVersionsKnowAndFewOfThem() {
+    void aStandaloneNodeGetsNoMessagesOfHostsAndFewProbes() {
         List<Envelope> received = new ArrayList<>();
         Transport lone = network.transport(N3.id());
         lone.start(new Transport.Local(GroupId.DEFAULT, N3, INCARNATION), (from, envelope) -> received.add(envelope));

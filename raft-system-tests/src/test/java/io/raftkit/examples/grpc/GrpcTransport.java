@@ -16,7 +16,6 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.raftkit.codec.MalformedMessageException;
 import io.raftkit.codec.MessageCodec;
-import io.raftkit.consensus.Message;
 import io.raftkit.error.TransportException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
@@ -155,11 +154,6 @@ public final class GrpcTransport implements Transport {
     @Override
     public int maxPayloadBytes() {
         return MAX_MESSAGE_BYTES - MessageCodec.MAX_OVERHEAD_BYTES;
-    }
-
-    @Override
-    public boolean knowsMessage(Message message) {
-        return true;
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.raftkit.system.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkit.OldLevels;
 import io.raftkit.RaftAccess;
 import io.raftkit.RaftNode;
 import io.raftkit.StateMachines;
@@ -108,9 +109,9 @@ class DeclaredStateUpgradeTest {
     private void start(String id, StateMachine machine, int version) {
         cluster.start(
                 id,
-                node -> node.members("n1=n1", "n2=n2", "n3=n3")
-                        .stateMachine(machine)
-                        .newestFeatures(features)
+                node -> OldLevels.upTo(
+                                features,
+                                node.members("n1=n1", "n2=n2", "n3=n3").stateMachine(machine))
                         .applicationVersion(version));
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.raftkit.OldLevels;
 import io.raftkit.fixtures.Echo;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
@@ -89,7 +90,7 @@ class UpgradeWarningsIT {
     void holdingBackTheLevelTooLateIsReported() {
         AtomicInteger newest = new AtomicInteger(Levels.NEWEST);
         try (TestCluster<Echo> cluster = TestCluster.builder(1, id -> new Echo())
-                .configure((id, node) -> node.newestFeatures(newest.get()))
+                .configure((id, node) -> OldLevels.upTo(newest.get(), node))
                 .start()) {
             NodeId id = cluster.leader().id();
             cluster.awaitApplied();

@@ -79,11 +79,6 @@ final class ViewBesideNeighbour implements Transport {
     }
 
     @Override
-    public boolean knowsMessage(Message message) {
-        return true;
-    }
-
-    @Override
     public int maxPayloadBytes() {
         return view.maxPayloadBytes();
     }

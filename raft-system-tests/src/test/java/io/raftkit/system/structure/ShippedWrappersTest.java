@@ -71,13 +71,8 @@ class ShippedWrappersTest {
             });
         }
 
-        assertThat(wrappers)
-                .contains(
-                        "BlockingLogStore",
-                        "MarkedLog",
-                        "CompatibleTransport",
-                        "ProtocolStateMachine",
-                        "StateMachines");
+        assertThat(wrappers).contains("BlockingLogStore", "MarkedLog", "ProtocolStateMachine", "StateMachines");
+
         assertThat(dropped).isSubsetOf(EXCEPTIONS);
     }
 

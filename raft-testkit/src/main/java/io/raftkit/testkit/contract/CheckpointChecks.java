@@ -31,7 +31,7 @@ final class CheckpointChecks {
         this.test = test;
     }
 
-    /** Saves a checkpoint, and skips the test if the store keeps none: a wrapper may have an older store inside. */
+    /** Saves a checkpoint, and skips the test if the store keeps none: a wrapper may have such a store inside. */
     static void assumeCheckpoints(SnapshotStore store) throws IOException {
         assumeTrue(store instanceof CheckpointStore, "the store is not a CheckpointStore");
         DELETED.check(read(store).isEmpty(), "A new store has one");

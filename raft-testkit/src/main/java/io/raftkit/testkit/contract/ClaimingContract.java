@@ -11,7 +11,6 @@ import io.raftkit.spi.SnapshotStore;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -38,17 +37,11 @@ abstract class ClaimingContract extends RunnerCheck {
     /** The store that the test uses, claimed by {@link #SELF}. */
     SnapshotStore opened;
 
-    /**
-     * The exception with which the first store of a test refused its claim; null if it accepted. A refusal indicates
-     * that {@link #open} has already claimed the store.
-     */
-    private @Nullable Exception refusedFirstClaim;
-
     abstract SnapshotStore open() throws IOException;
 
     abstract boolean refusesOtherNodes();
 
-    /** Whether the store overrides {@link SnapshotStore#claim}. Stores written for RaftKit 0.1.0 do not. */
+    /** Whether the store overrides {@link SnapshotStore#claim}.  */
     static boolean implementsClaim(SnapshotStore store) {
         return overrides(store, "claim", GroupId.class, NodeId.class);
     }
@@ -61,24 +54,14 @@ abstract class ClaimingContract extends RunnerCheck {
         }
     }
 
-    /** Claims a store for {@link #SELF}, unless {@link #open} has claimed it. */
-    final void claimUnlessClaimed(SnapshotStore store) throws IOException {
-        if (refusedFirstClaim == null) {
-            store.claim(GroupId.DEFAULT, SELF);
-        }
-    }
-
     final void assumeClaimsCanBeTested() {
-        assumeTrue(
-                refusedFirstClaim == null,
-                "claim() is not tested, because open() seems to call it: " + refusedFirstClaim);
         assumeTrue(refusesOtherNodes(), "the store does not keep a second node out: implement claim() for that");
     }
 
     /** Claims a store for {@link #SELF}, and closes it if that fails, as a node does. */
     final SnapshotStore claimed(SnapshotStore store) throws IOException {
         try {
-            claimUnlessClaimed(store);
+            store.claim(GroupId.DEFAULT, SELF);
             return store;
         } catch (IOException | RuntimeException e) {
             store.close();
@@ -86,28 +69,13 @@ abstract class ClaimingContract extends RunnerCheck {
         }
     }
 
-    /**
-     * Opens and claims the store. A subclass written for 0.2.0, whose contract did not call {@code claim}, may claim
-     * the store itself in {@link #open}; the second claim then fails, and the store is reopened without it.
-     */
     @BeforeEach
-    final void openFirstStore() throws IOException {
-        refusedFirstClaim = null;
+    final void begin() throws IOException {
         opened = open();
         try {
             opened.claim(GroupId.DEFAULT, SELF);
         } catch (IOException | RuntimeException e) {
-            refusedFirstClaim = e;
-            reopen();
-        }
-    }
-
-    final void begin() throws IOException {
-        opened = open();
-        try {
-            claimUnlessClaimed(opened);
-        } catch (IOException | RuntimeException e) {
-            throw CLAIMS.violated("claim() fails", e);
+            throw CLAIMS.violated("claim() fails; open() must not call it", e);
         }
     }
 

@@ -347,7 +347,7 @@ public abstract class DirectorySnapshotStoreContract extends SnapshotStoreContra
      */
     private boolean isRefused(SnapshotStore store) {
         try {
-            claimUnlessClaimed(store);
+            store.claim(GroupId.DEFAULT, SELF);
             return false;
         } catch (IOException | StorageException refused) {
             return true;

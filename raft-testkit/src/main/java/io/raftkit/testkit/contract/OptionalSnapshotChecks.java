@@ -10,7 +10,7 @@ import java.io.IOException;
 
 /**
  * Checks the optional methods of a snapshot store, which do nothing by default. A check is skipped if the first call
- * has no effect, because a wrapper may delegate the call to a store that was written for an earlier release.
+ * has no effect, because a wrapper may delegate the call to a store that does not implement it.
  */
 final class OptionalSnapshotChecks {
     static final Guarantee NOTED = new Guarantee("note() returns the last note that was saved");

@@ -26,7 +26,7 @@ class GapReportTest {
 
     @Test
     void aMethodThatAWrapperDropsIsNamed() {
-        assertThat(ContractRun.gapsOf(OldContractTestsTest.HasNoClaim.class, IS_DURABLE))
+        assertThat(ContractRun.gapsOf(UnclaimedStoreTest.HasNoClaim.class, IS_DURABLE))
                 .containsPattern("claim\\(\\) of .*PlainSnapshotFiles, which the wrapper .*Unclaimed does not pass on");
     }
 }

@@ -90,14 +90,14 @@ class OptionalMethodsTest {
 
         @Override
         protected SnapshotStore open() throws IOException {
-            return new OldContractTestsTest.Unclaimed(new PlainSnapshotFiles(directory));
+            return new UnclaimedStoreTest.Unclaimed(new PlainSnapshotFiles(directory));
         }
     }
 
     static final class SmallestKilled extends SnapshotStoreKillContract {
         @Override
         protected SnapshotStore open(Path directory) throws IOException {
-            return new OldContractTestsTest.Unclaimed(new PlainSnapshotFiles(directory));
+            return new UnclaimedStoreTest.Unclaimed(new PlainSnapshotFiles(directory));
         }
     }
 

@@ -59,7 +59,7 @@ class WrappersTest {
     @Test
     void droppedCheckpointsAreFound() {
         assertThatThrownBy(
-                        () -> Wrappers.checkDropsNothing(new OldContractTestsTest.Unclaimed(new MemorySnapshotStore())))
+                        () -> Wrappers.checkDropsNothing(new UnclaimedStoreTest.Unclaimed(new MemorySnapshotStore())))
                 .hasMessageContainingAll("saveCheckpoint()", "openCheckpoint()", "deleteCheckpoint()");
     }
 

@@ -120,12 +120,13 @@ final class NodeProcess implements VirtualTime.Owner, NodeListener {
         node.settings().accept(builder);
         cluster.settings().snapshotPolicy().ifPresent(builder::snapshotPolicy);
         raft = builder.config(cluster.settings().config())
-                .newestFeatures(node.newestFeatures())
                 .stateMachine(node.stateDisk().open(cluster.systemUnderTest(), view, cluster.observers()))
                 .log(extension.log(node.id(), cluster.systemUnderTest().logs().apply(log)))
                 .snapshots(extension.snapshots(GroupId.DEFAULT, node.id(), snapshots))
                 .transport(cluster.network().transport(node.id(), this, view, cluster.observers()))
-                .loops(loops.following(cluster.skipped, node.id()).dividingThresholdsBy(extension.thresholdDivisor()))
+                .loops(loops.following(cluster.skipped, node.id())
+                        .upToFeatures(node.newestFeatures())
+                        .dividingThresholdsBy(extension.thresholdDivisor()))
                 .linger(Math.floorMod(cluster.seed() + 1, SEEDS_PER_LINGER) == 0 ? LINGER : Duration.ZERO)
                 .random(random.split())
                 .listener(this)

@@ -1,5 +1,6 @@
 package io.raftkit.testkit.simulation.environment;
 
+import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
 import io.raftkit.runtime.SkippingLoops;
 import io.raftkit.runtime.request.LendingLoop;
@@ -33,6 +34,7 @@ public final class VirtualLoops implements SkippingLoops {
     private final List<VirtualLoop> loops = new ArrayList<>();
     private Consumer<LongFunction<CompletableFuture<?>>> skipping = skipTo -> {};
     private int thresholdDivisor = 1;
+    private int newestFeatures = Levels.NEWEST;
     private long pauseNanos;
     private int timers;
     private boolean closed;
@@ -61,6 +63,17 @@ public final class VirtualLoops implements SkippingLoops {
     public VirtualLoops dividingThresholdsBy(int divisor) {
         thresholdDivisor = divisor;
         return this;
+    }
+
+    /** Makes the node on these loops support no feature level above {@code features}. */
+    public VirtualLoops upToFeatures(int features) {
+        newestFeatures = features;
+        return this;
+    }
+
+    @Override
+    public int newestFeatures() {
+        return newestFeatures;
     }
 
     @Override
