@@ -93,29 +93,14 @@ class LifetimesTest {
         assertThat(follower.node().status().lastIndex()).isEqualTo(before + 1);
     }
 
+    /** Such a client would otherwise remove expired entries itself, and keep asking. */
     @Test
-    void writerRemovesItsValueWhereLeadersHaveNoTimers() {
-        CoordinationState state = new CoordinationState();
-        try (VirtualCluster cluster = new VirtualCluster()) {
-            RaftNode node = cluster.start(
-                    "a",
-                    builder -> builder.members("a=memory:a").stateMachine(new Text() {
-                        @Override
-                        public Bytes apply(ApplyContext context, Bytes command) {
-                            return state.apply(context, command);
-                        }
+    void aClientOfTheLastReleaseIsToldThatTimersWork() {
+        machines.get(map.putAsync("x", "1", LIFETIME));
 
-                        @Override
-                        public Bytes query(Bytes query) {
-                            return state.query(query);
-                        }
-                    }));
-            cluster.get(Coordination.on(node).map("m", Codec.TEXT).putAsync("x", "1", LIFETIME));
+        Bytes answer = machines.get(writer.query(Bytes.wrap(new byte[] {Messages.QUERY_LIFETIMES, 1})));
 
-            cluster.pass(LIFETIME.plusSeconds(1));
-
-            assertThat(state.query(Messages.queryValue(new Maps.Key("m", "x")))).isEqualTo(Bytes.EMPTY);
-        }
+        assertThat(answer.toByteArray()).containsExactly(0, 0, 0, 0, 0, 0, 0, 1, 1);
     }
 
     @Test

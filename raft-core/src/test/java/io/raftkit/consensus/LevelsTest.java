@@ -73,13 +73,9 @@ class LevelsTest {
         Levels newest = new Levels(Levels.NEWEST, 3);
         TestCore leader = TestCore.of(3).understands(newest).start().leads();
         leader.receives(N2, understands(N2, newest));
-        leader.receives(N3, understands(N3, NEW));
-        leader.after(100).ticks();
-        assertThat(inUse(leader)).isEqualTo(NEW);
-
-        leader.receives(N2, understands(N2, newest));
         leader.receives(N3, understands(N3, new Levels(Levels.NEWEST + 1, 0)));
         leader.after(100).ticks();
+
         assertThat(inUse(leader)).isEqualTo(new Levels(Levels.NEWEST, 0));
     }
 

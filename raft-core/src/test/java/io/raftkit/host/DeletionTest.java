@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.RaftNode;
+import io.raftkit.consensus.HostMessage;
 import io.raftkit.consensus.Message;
 import io.raftkit.deployment.LocalHost;
 import io.raftkit.deployment.Step;
@@ -112,7 +113,7 @@ class DeletionTest {
         kill("n2");
         start("n1");
 
-        // Up to 0.8.0, a deposed leader sends this with the index of a configuration that it has never committed.
+        // A false notice, with the index of a configuration that was never committed.
         Message notice = new Message.Removed(status("n4").lastIndex() + 20);
         tap("n1").deliver(new Tap.Sent(N4, new Envelope(A, cluster, notice)));
         awaitNoticeOfRemoval("n4");
@@ -205,10 +206,10 @@ class DeletionTest {
                 && response.match().index() > index;
     }
 
-    /** Whether this is an order, a question or a report, which a host packs into a proposal's response. */
+    /** Whether this is an order, a question or a report. */
     private static boolean isPlacing(String kind, Message message) {
-        return message instanceof Message.ProposalResponse packed
-                && packed.result().toUtf8().contains(kind + "\n");
+        return message instanceof HostMessage.Placing placing
+                && placing.content().toUtf8().contains(kind + "\n");
     }
 
     private static boolean isCommittedVoter(NodeStatus status, NodeId id) {

@@ -119,7 +119,7 @@ class PlacementTest {
         CompletableFuture<Void> move = hosts.host("n1").move(A, endpoint("n4"));
         hosts.await("an observer", () -> configuration().concerns(N4));
         kill("n4");
-        tap("n2").loseTo(NodeId.of("n3"), Message.ProposalResponse.class::isInstance); // reports are in these
+        tap("n2").loseTo(NodeId.of("n3"), HostMessage.Placing.class::isInstance);
         assertThatThrownBy(() -> hosts.result(move)).hasMessageContaining("no host answers there");
 
         lead("n3");
@@ -162,7 +162,7 @@ class PlacementTest {
 
     @Test
     void targetWaitsForALateOrderAndDeletesTheReplicaOfAnAbandonedMove() {
-        tap("n1").loseTo(N4, Message.ProposalResponse.class::isInstance); // orders are packed into these
+        tap("n1").loseTo(N4, HostMessage.Placing.class::isInstance);
         var unused = hosts.host("n1").move(A, endpoint("n4"));
         hosts.loop.pass(VirtualCluster.ELECTION_TIMEOUT.dividedBy(2));
         assertThat(hosts.host("n4").stored()).isEmpty();
@@ -242,7 +242,7 @@ class PlacementTest {
 
     @Test
     void sourceStandsInForALeaderThatGetsNoOrders() {
-        tap("n1").lose(Message.ProposalResponse.class::isInstance); // orders are packed into these
+        tap("n1").hold((to, message) -> !to.equals(N4) && message instanceof HostMessage.Placing);
 
         hosts.result(drain("n1", "n4"));
 
@@ -325,7 +325,7 @@ class PlacementTest {
         Member former = configuration().member(N1).orElseThrow();
         run("n3", new Step.Move(A, cluster, N1, endpoint("n4")));
         List<Tap> others = List.of(tap("n2"), tap("n3"), tap("n4"));
-        others.forEach(tap -> tap.loseTo(N1, Message.ProposalResponse.class::isInstance)); // reports are in these
+        others.forEach(tap -> tap.loseTo(N1, HostMessage.Placing.class::isInstance)); 
         CompletableFuture<Void> discarded = LocalHost.of(hosts.host("n1")).run(discard("n1", "n2"));
         hosts.loop.pass(VirtualCluster.ELECTION_TIMEOUT);
         var administration = hosts.awaitLeader("a").administration();
@@ -449,7 +449,7 @@ class PlacementTest {
 
     private void start(String id, UnaryOperator<RaftHostBuilder> settings) {
         RaftHostBuilder builder = hosts.builder(id).groups(group -> group.stateMachine(new Text()));
-        taps.put(id, new Tap(hosts.network.transport(NodeId.of(id)), Message.ProposalResponse.class::isInstance));
+        taps.put(id, new Tap(hosts.network.transport(NodeId.of(id)), HostMessage.Placing.class::isInstance));
         hosts.start(settings.apply(builder.transport(tap(id))));
         hosts.network.connect(NodeId.of(id));
     }

@@ -66,22 +66,4 @@ class ClientAddressesTest {
         cluster.get(cluster.leader().administration().changeMembers(now -> now.without(NodeId.of(removed))));
         assertThat(knownTo(cluster.leaderId())).hasSize(2).noneMatch(port -> port.startsWith(removed));
     }
-
-    @Test
-    void nothingIsSentWhileAMemberMayBeOfAnEarlierRelease() {
-        startAll(Levels.SESSIONS);
-        assertThat(knownTo("n1")).containsExactly("n1=n1:1");
-    }
-
-    @Test
-    void aTransportThatDoesNotKnowTheMessageStopsNoNode() {
-        isLost = message -> {
-            if (message instanceof Message.ClientAddress) {
-                throw new UnsupportedOperationException("it must implement onClientAddress");
-            }
-            return false;
-        };
-        startAll(Levels.NEWEST);
-        IDS.forEach(id -> assertThat(cluster.node(id).failure()).isEmpty());
-    }
 }

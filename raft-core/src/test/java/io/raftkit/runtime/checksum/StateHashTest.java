@@ -72,18 +72,8 @@ class StateHashTest {
         return bytes;
     }
 
-    private static StateHash decoded(ByteBuffer bytes, int length) {
-        byte[] sent = new byte[length];
-        bytes.get(0, sent);
-        return Objects.requireNonNull(StateHash.decode(Bytes.wrap(sent)));
-    }
-
-    /** What release 0.5.0 sends for a declared state with this JSON, and for further captures. */
-    private static StateHash released(String json, String... others) throws IOException {
-        StateHash.Builder all = capturing(others);
-        all.add(target -> target.write(json.getBytes(UTF_8)));
-        long ofJson = capturing(json).build(7, 0).strict();
-        return decoded(encoded(all.build(7, 0)).putLong(16, ofJson).putInt(24, 1), 48);
+    private static StateHash decoded(ByteBuffer bytes) {
+        return Objects.requireNonNull(StateHash.decode(Bytes.wrap(bytes.array())));
     }
 
     @Test
@@ -98,7 +88,8 @@ class StateHashTest {
                         + "0000000100000002000000000000001d74338bb50e7ec346"
                         + "e3db3a517ca2e583e08e0e931b28ffd91fba3119f788e305"
                         + "%08x".formatted(Runtime.version().feature()));
-        assertThat(decoded(encoded(hash), StateHash.BYTES)).isEqualTo(hash);
+        assertThat(decoded(encoded(hash))).isEqualTo(hash);
+        assertThat(encoded(hash).getLong(16)).as("the unused place").isZero();
     }
 
     @Test
@@ -135,31 +126,6 @@ class StateHashTest {
         assertThat(one.build(7, 0).matches(other.build(7, 0))).isEqualTo(isEqual);
     }
 
-    @Test
-    void theJsonOfAReleasedMemberProvesOnlyADifferenceInContent() throws IOException {
-        StateHash theirs = released("{\"sold\":3,\"revenue\":1.5}", "locks");
-
-        assertThat(of(new Sales(3, 1.5), "locks").matches(theirs)).isTrue();
-        assertThat(of(new Sales(3, 1.5), "locks").hasSameDeclaredStates(theirs)).isTrue();
-        assertThat(of(new Sales(3, 1.5), "other locks").differsExactlyFrom(theirs))
-                .isFalse();
-        assertThat(of(new Swapped(1.5, 3), "locks").differsExactlyFrom(theirs)).isFalse();
-        assertThat(of(new Swapped(1.5, 4), "locks").differsExactlyFrom(theirs)).isTrue();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"2.0E23", "1.9999999999999998E23"})
-    void theDigitsOfAReleasedMemberProveNothingToEitherSide(String digits) throws IOException {
-        StateHash own = of(new Sales(3, LARGE));
-        StateHash theirs = released("{\"sold\":3,\"revenue\":" + digits + "}");
-
-        assertThat(own.differsExactlyFrom(theirs)).isFalse();
-        assertThat(own.differsInContentFrom(theirs)).isFalse();
-        StateHash asTheyReadIt = decoded(encoded(own), 48);
-        assertThat(asTheyReadIt.json()).isEqualTo(StateHash.NONE);
-        assertThat(theirs.differsInContentFrom(asTheyReadIt)).isFalse();
-    }
-
     @ParameterizedTest
     @CsvSource({
         "sum=2.0E23, sum=1.9999999999999998E23, false",
@@ -172,7 +138,7 @@ class StateHashTest {
             throws IOException {
         StateHash own = capturing(one).build(7, 0);
         StateHash theirs = capturing(other).build(7, 0);
-        StateHash onOtherJdk = decoded(encoded(theirs).putInt(72, own.jdk() + 8), StateHash.BYTES);
+        StateHash onOtherJdk = decoded(encoded(theirs).putInt(72, own.jdk() + 8));
 
         assertThat(own.differsInContentFrom(theirs)).isTrue();
         assertThat(own.differsInContentFrom(onOtherJdk)).isEqualTo(isProof);

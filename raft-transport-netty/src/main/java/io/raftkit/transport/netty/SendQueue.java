@@ -13,15 +13,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Messages that wait to be written on one connection, limited by their bytes. Thread-safe.
  *
- * <p>If only one Raft group uses the connection, messages keep their order, except that pieces of snapshots come last.
- * On a connection that has carried several groups, the order is:
+ * <p>If only one Raft group uses the connection, messages keep their order. On a connection that has carried several groups, the order is:
  *
  * <ol>
  *   <li>{@linkplain EncodedMessage#isUrgent votes, heartbeats and acknowledgements}, as they were offered. They may
  *       overtake entries of their own group, which costs nothing: a heartbeat names only acknowledged entries.
  *   <li>other messages, with an equal share of bytes for each group ({@link GroupLanes}). Entries never overtake each
  *       other, because a follower would refuse them.
- *   <li>pieces of snapshots
  * </ol>
  *
  * If the queue is full, it drops all heartbeats but the newest of each group, and then messages of the group with the
@@ -37,7 +35,6 @@ final class SendQueue {
     private final long maxBytes;
     private Deque<EncodedMessage> first = new ArrayDeque<>();
     private final GroupLanes lanes = new GroupLanes();
-    private final Deque<EncodedMessage> bulk = new ArrayDeque<>();
     private long bytes;
 
     /** The number of heartbeats added to {@link #first} since superseded ones were last dropped. */
@@ -60,24 +57,22 @@ final class SendQueue {
     }
 
     /**
-     * Adds a message if there is room for it. If {@code isBulk}, all other messages are written before it.
+     * Adds a message if there is room for it. 
      *
      * @return the number of dropped messages: those that made room for it, or the message itself
      */
-    synchronized int offer(EncodedMessage message, boolean isBulk) {
+    synchronized int offer(EncodedMessage message) {
         if (firstGroup == null) {
             firstGroup = message.group();
         }
         isShared = isShared || !firstGroup.equals(message.group());
-        int dropped = fits(message) ? 0 : makeRoom(message, isBulk);
+        int dropped = fits(message) ? 0 : makeRoom(message);
         if (!fits(message)) {
             congest(message.group());
             return dropped + 1;
         }
         bytes += cost(message);
-        if (isBulk) {
-            bulk.add(message);
-        } else if (isShared && !message.isUrgent()) {
+        if (isShared && !message.isUrgent()) {
             lanes.add(message);
         } else {
             first.add(message);
@@ -91,13 +86,13 @@ final class SendQueue {
         return bytes + cost(message) <= maxBytes;
     }
 
-    private int makeRoom(EncodedMessage message, boolean isBulk) {
+    private int makeRoom(EncodedMessage message) {
         int dropped = dropSupersededHeartbeats();
         if (!isShared) {
             congest(message.group());
         }
         long own = cost(message) + (message.isUrgent() ? 0 : lanes.bytesOf(message.group()));
-        while (!isBulk && !fits(message)) {
+        while ( !fits(message)) {
             EncodedMessage other = lanes.dropFromLongerThan(own);
             if (other == null) {
                 break;
@@ -163,10 +158,7 @@ final class SendQueue {
     }
 
     private @Nullable EncodedMessage next() {
-        if (!first.isEmpty()) {
-            return first.poll();
-        }
-        return lanes.isEmpty() ? bulk.poll() : lanes.poll();
+        return first.isEmpty() && !lanes.isEmpty() ? lanes.poll() : first.poll();
     }
 
     /** Whether several groups have used this queue, so that urgent messages overtake others. */

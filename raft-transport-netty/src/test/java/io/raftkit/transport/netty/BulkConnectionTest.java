@@ -20,7 +20,7 @@ class BulkConnectionTest extends OnePeer {
     void connectWithTheNewestVersion() {
         main.finishAndReleaseAll();
         dial();
-        answer(welcome(Membership.BULK_CONNECTIONS, N2, CLUSTER));
+        answer(welcome(N2, CLUSTER));
         sent();
         main = last();
     }
@@ -43,7 +43,7 @@ class BulkConnectionTest extends OnePeer {
         loop.runPendingTasks();
         peer.send(chunk());
         sent();
-        answer(welcome(Membership.BULK_CONNECTIONS, N2, CLUSTER));
+        answer(welcome(N2, CLUSTER));
         assertThat(sent()).containsExactly(frame(chunk()), frame(chunk()));
         assertThat(dropped.sum()).isZero();
     }
@@ -73,7 +73,7 @@ class BulkConnectionTest extends OnePeer {
     void itsLossIsNotReported() {
         peer.send(chunk());
         loop.runPendingTasks();
-        answer(welcome(Membership.BULK_CONNECTIONS, N2, CLUSTER));
+        answer(welcome(N2, CLUSTER));
         last().close().syncUninterruptibly();
         assertThat(disconnected).isEmpty();
         assertThat(main.isOpen()).isTrue();
@@ -81,16 +81,6 @@ class BulkConnectionTest extends OnePeer {
         assertThat(dialled)
                 .as("connections, because there is nothing to send on another")
                 .hasSize(2);
-    }
-
-    /** An older server would close the main connection, because it would take this one for its replacement. */
-    @Test
-    void itIsNotUsedWithAServerThatWasDowngraded() {
-        peer.send(chunk());
-        loop.runPendingTasks();
-        answer(welcome(1, N2, CLUSTER));
-        assertThat(last().isOpen()).isFalse();
-        assertThat(warnings).singleElement().asString().contains("it has gone back to protocol version 1");
     }
 
     @Test

@@ -83,7 +83,7 @@ class HostileConnectionIT {
 
     static Stream<Arguments> aWrongHelloIsRefusedWithTheReason() {
         GroupId other = GroupId.of("other");
-        Versions future = new Versions(3, 9);
+        Versions future = new Versions(4, 9);
         Versions known = Membership.VERSIONS;
         Endpoint from = closed(N2);
         return Stream.of(
@@ -93,7 +93,7 @@ class HostileConnectionIT {
                 arguments("this is n1, not n2", hello(N2, N2)),
                 arguments("this is n1 itself", hello(N1, N1)),
                 arguments(
-                        "speaks protocol versions 1 to 2, not 3 to 9",
+                        "speaks protocol versions 2 to 3, not 4 to 9",
                         new Hello(future, GroupId.DEFAULT, CLUSTER, from, N1, INCARNATION)));
     }
 

@@ -144,11 +144,7 @@ abstract class OnePeer {
     }
 
     static Welcome welcome(NodeId from, ClusterId cluster) {
-        return welcome(1, from, cluster);
-    }
-
-    static Welcome welcome(int version, NodeId from, ClusterId cluster) {
-        return new Welcome(version, GroupId.DEFAULT, cluster, from, INCARNATION);
+        return new Welcome(2, GroupId.DEFAULT, cluster, from, INCARNATION);
     }
 
     /** Dials now, without waiting for the end of the backoff. */

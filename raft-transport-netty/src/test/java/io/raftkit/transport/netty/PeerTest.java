@@ -65,14 +65,6 @@ class PeerTest extends OnePeer {
     }
 
     @Test
-    void onASharedConnectionOtherMessagesOvertakePiecesOfSnapshots() {
-        connect();
-        peer.send(chunk());
-        peer.send(numbered(1));
-        assertThat(sent()).containsExactly(frame(numbered(1)), frame(chunk()));
-    }
-
-    @Test
     void messagesWithoutAConnectionAreDroppedAndCounted() {
         peer.send(numbered(1));
         dial();
@@ -175,15 +167,16 @@ class PeerTest extends OnePeer {
         for (Welcome wrong : List.of(
                 welcome(STRANGER, CLUSTER),
                 welcome(N2, OTHER_CLUSTER),
-                new Welcome(3, GroupId.DEFAULT, CLUSTER, N2, INCARNATION),
-                new Welcome(1, GroupId.of("other"), CLUSTER, N2, INCARNATION))) {
+                new Welcome(1, GroupId.DEFAULT, CLUSTER, N2, INCARNATION),
+                new Welcome(4, GroupId.DEFAULT, CLUSTER, N2, INCARNATION),
+                new Welcome(2, GroupId.of("other"), CLUSTER, N2, INCARNATION))) {
             dial();
             answer(wrong);
             assertThat(last().isOpen()).isFalse();
         }
         peer.send(numbered(1));
         assertThat(dropped.sum()).isEqualTo(1);
-        assertThat(warnings).hasSize(4);
+        assertThat(warnings).hasSize(5);
     }
 
     @Test

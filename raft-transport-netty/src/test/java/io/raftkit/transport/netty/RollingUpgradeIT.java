@@ -3,7 +3,6 @@ package io.raftkit.transport.netty;
 import static io.raftkit.testkit.contract.LoopbackPorts.closed;
 import static io.raftkit.transport.netty.Messages.CLUSTER;
 import static io.raftkit.transport.netty.Messages.N1;
-import static io.raftkit.transport.netty.Messages.N2;
 import static io.raftkit.transport.netty.Messages.STRANGER;
 import static io.raftkit.transport.netty.Messages.number;
 import static io.raftkit.transport.netty.Messages.numbered;
@@ -18,7 +17,6 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
 import java.io.ByteArrayOutputStream;
 import java.util.HexFormat;
-import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,62 +26,41 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(1800)
 @Tag("full")
 class RollingUpgradeIT {
-    private static final NettyOptions OLD = TestServer.steady().newestVersion(1).build();
-    private static final NettyOptions NEW = TestServer.steady().build();
-
     @AfterAll
     static void everyBufferWasReleased() {
         LeakRecorder.assertNothingLeaked();
     }
 
-    private static void assertTheyExchangeMessages(TestServer one, TestServer two) {
-        one.awaitConnection(two);
-        two.awaitConnection(one);
-        for (List<TestServer> way : List.of(List.of(one, two), List.of(two, one))) {
-            way.get(0).send(way.get(1), PeerTest.chunk());
-            assertThat(way.get(1).next(way.get(0).id)).isEqualTo(PeerTest.chunk());
-            way.get(0).send(way.get(1), numbered(1));
-            assertThat(way.get(1).next(way.get(0).id)).isEqualTo(numbered(1));
-        }
-    }
-
+    /** Release 0.9.0 offers these versions. */
     @Test
-    void serversUnderstandEachOtherDuringARollingUpgradeAndDowngrade() {
-        TestServer one = TestServer.start(N1, OLD);
-        TestServer two = TestServer.start(N2, OLD);
-        try {
-            TestServer.join(one, two);
-            assertTheyExchangeMessages(one, two);
-            for (NettyOptions version : List.of(NEW, OLD, NEW)) {
-                two = two.restart(version);
-                TestServer.join(one, two);
-                assertTheyExchangeMessages(one, two);
+    void theLastReleaseIsAnsweredInItsVersion() throws Exception {
+        try (TestServer one = TestServer.start(N1)) {
+            one.join(CLUSTER, one.endpoint(), closed(STRANGER));
+            try (RawConnection older = RawConnection.to(one)) {
+                assertThat(older.greet(offering(new Versions(1, 2))))
+                        .isInstanceOfSatisfying(
+                                Welcome.class,
+                                welcome -> assertThat(welcome.version()).isEqualTo(2));
+                older.writeFrame(MessageCodec.encode(numbered(1)).toBytes());
+                assertThat(number(one.next(STRANGER))).isEqualTo(1);
             }
-            one = one.restart(NEW);
-            TestServer.join(one, two);
-            assertTheyExchangeMessages(one, two);
-        } finally {
-            one.close();
-            two.close();
         }
     }
 
-    /** A server of version 3 may send messages and fields that version 2 does not know. */
+    private static Hello offering(Versions versions) {
+        return new Hello(versions, GroupId.DEFAULT, CLUSTER, closed(STRANGER), N1, Messages.INCARNATION);
+    }
+
+    /** A server of version 4 may send messages and fields that version 3 does not know. */
     @Test
     void unknownMessagesAndFieldsOfANewerVersionAreSkipped() throws Exception {
         try (TestServer one = TestServer.start(N1)) {
             one.join(CLUSTER, one.endpoint(), closed(STRANGER));
             try (RawConnection newer = RawConnection.to(one)) {
-                assertThat(newer.greet(new Hello(
-                                new Versions(2, 3),
-                                GroupId.DEFAULT,
-                                CLUSTER,
-                                closed(STRANGER),
-                                N1,
-                                Messages.INCARNATION)))
+                assertThat(newer.greet(offering(new Versions(3, 4))))
                         .isInstanceOfSatisfying(
                                 Welcome.class,
-                                welcome -> assertThat(welcome.version()).isEqualTo(2));
+                                welcome -> assertThat(welcome.version()).isEqualTo(3));
                 newer.writeFrame(Bytes.wrap(HexFormat.of().parseHex("0a0764656661756c74" + "9a0603616263")));
                 newer.writeFrame(withUnknownFields());
                 newer.writeFrame(MessageCodec.encode(numbered(2)).toBytes());

@@ -36,7 +36,7 @@ class SendQueueTest {
         int lost = 0;
         for (int round = 1; round <= 1_000; round++) {
             heartbeats.add(heartbeat(round));
-            lost += queue.offer(heartbeats.get(round - 1), false);
+            lost += queue.offer(heartbeats.get(round - 1));
             assertThat(queue.bytes()).isLessThanOrEqualTo(10_000);
         }
         List<EncodedMessage> left = all();
@@ -48,12 +48,12 @@ class SendQueueTest {
     void onlyHeartbeatsAreDroppedToMakeRoom() {
         List<EncodedMessage> expected = new ArrayList<>();
         EncodedMessage newest = heartbeat(2);
-        queue.offer(heartbeat(1), false);
-        queue.offer(newest, false);
+        queue.offer(heartbeat(1));
+        queue.offer(newest);
         int lost = 0;
         while (lost == 0) {
             expected.add(ENTRIES);
-            lost = queue.offer(ENTRIES, false);
+            lost = queue.offer(ENTRIES);
         }
         assertThat(lost)
                 .as("the older heartbeat, and entries that still do not fit")
@@ -62,7 +62,7 @@ class SendQueueTest {
         lost = 0;
         while (lost == 0) {
             expected.add(ANSWER);
-            lost = queue.offer(ANSWER, false);
+            lost = queue.offer(ANSWER);
         }
         assertThat(lost).as("the last answer, for which there is no room").isEqualTo(1);
         expected.remove(expected.size() - 1);
@@ -75,7 +75,7 @@ class SendQueueTest {
     @Test
     void theBytesOfDroppedAndPolledMessagesAreSubtractedOnce() {
         for (int round = 0; round < 100; round++) {
-            queue.offer(heartbeat(round), false);
+            queue.offer(heartbeat(round));
             queue.offer(ENTRIES, round % 2 == 0);
         }
         while (!all().isEmpty()) {
@@ -91,29 +91,15 @@ class SendQueueTest {
         List<EncodedMessage> sent = new ArrayList<>();
         for (int round = 0; round < 3; round++) {
             sent.add(heartbeat(round));
-            queue.offer(sent.get(round), false);
+            queue.offer(sent.get(round));
         }
         assertThat(queue.poll(1)).containsExactly(sent.get(0));
         assertThat(queue.bytes()).isEqualTo(2L * (sent.get(1).sizeBytes() + SendQueue.OVERHEAD_BYTES));
-        queue.offer(ENTRIES, false);
-        queue.offer(ANSWER, false);
+        queue.offer(ENTRIES);
+        queue.offer(ANSWER);
         assertThat(queue.isEmpty()).isFalse();
         assertThat(all()).containsExactly(sent.get(1), sent.get(2), ENTRIES, ANSWER);
         assertThat(queue.isEmpty()).isTrue();
-        assertThat(queue.bytes()).isZero();
-    }
-
-    @Test
-    void otherMessagesOvertakePiecesOfSnapshots() {
-        queue.offer(ENTRIES, true);
-        queue.offer(ANSWER, false);
-        assertThat(queue.poll(1)).containsExactly(ANSWER);
-        EncodedMessage later = heartbeat(7);
-        queue.offer(later, false);
-        assertThat(all()).containsExactly(later, ENTRIES);
-        queue.offer(ENTRIES, true);
-        queue.offer(ANSWER, false);
-        assertThat(queue.clear()).isEqualTo(2);
         assertThat(queue.bytes()).isZero();
     }
 
@@ -132,7 +118,7 @@ class SendQueueTest {
                     EncodedMessage message =
                             number % 3 == 0 ? heartbeat(number) : MessageCodec.encode(Messages.numbered(number));
                     numbers.put(message, number);
-                    lost.addAndGet(queue.offer(message, false));
+                    lost.addAndGet(queue.offer(message));
                 }
             }));
         }

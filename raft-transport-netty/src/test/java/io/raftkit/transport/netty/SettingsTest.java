@@ -60,9 +60,9 @@ class SettingsTest {
                         Duration.ofMillis(50),
                         Duration.ofSeconds(2),
                         NettyIo.AUTO,
-                        2,
                         null,
-                        false));
+                        false,
+                        ""));
     }
 
     @Test
@@ -73,8 +73,6 @@ class SettingsTest {
         assertRefused("maxConnections", options -> options.maxConnections(0));
         assertRefused("maxUnprocessedBytes", options -> options.maxUnprocessedBytes(0));
         assertRefused("maxConnectionsPerAddress", options -> options.maxConnectionsPerAddress(0));
-        assertRefused("newestVersion", options -> options.newestVersion(0));
-        assertRefused("newestVersion", options -> options.newestVersion(3));
         assertRefused("clientAddress", options -> options.clientAddress("x".repeat(257)));
         assertRefused("connectTimeout", options -> options.connectTimeout(Duration.ZERO));
         assertRefused("handshakeTimeout", options -> options.handshakeTimeout(Duration.ofSeconds(-1)));

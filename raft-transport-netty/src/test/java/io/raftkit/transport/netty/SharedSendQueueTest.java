@@ -43,7 +43,7 @@ class SharedSendQueueTest {
     private int offer(EncodedMessage... messages) {
         int dropped = 0;
         for (EncodedMessage message : messages) {
-            dropped += queue.offer(message, false);
+            dropped += queue.offer(message);
             assertThat(queue.bytes()).isLessThanOrEqualTo(LIMIT);
         }
         return dropped;
