@@ -40,7 +40,7 @@ public final class GroupBuilder {
     private final RaftHost host;
     private final HostSettings settings;
     private final GroupId group;
-    private final RaftNodeBuilder node;
+    final RaftNodeBuilder node;
     private @Nullable FirstMembers members;
     private GroupPlan.@Nullable Source<StateMachine> stateMachine;
     private GroupPlan.@Nullable Source<LogStore> log;

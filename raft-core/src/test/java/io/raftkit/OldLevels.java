@@ -8,4 +8,10 @@ public final class OldLevels {
     public static RaftNodeBuilder upTo(int features, RaftNodeBuilder node) {
         return node.anyFeatures(features);
     }
+
+    /** Like {@link #upTo(int, RaftNodeBuilder)}, for a host's replica. */
+    public static GroupBuilder upTo(int features, GroupBuilder group) {
+        upTo(features, group.node);
+        return group;
+    }
 }

@@ -50,7 +50,7 @@ class ReplaceMemberIT {
                 .id(id)
                 .directory(directory.resolve("server" + servers.size()))
                 .stateMachine(new Text())
-                .arguments("--keep-voters=" + keepVoters, "--segment-bytes=256KiB", "--open-admin")
+                .arguments("--keep-voters=" + keepVoters, "--segment-bytes=256KiB")
                 .http(address("http " + place))
                 .clients(address("clients " + place));
         if (servers.size() < 3) {

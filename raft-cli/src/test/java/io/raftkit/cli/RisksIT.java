@@ -2,6 +2,7 @@ package io.raftkit.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkit.OldLevels;
 import io.raftkit.RaftNode;
 import io.raftkit.fixtures.Eventually;
 import io.raftkit.fixtures.UnsavableText;
@@ -73,7 +74,10 @@ class RisksIT {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aFailedSnapshotFailsStatusButADeliberateHoldDoesNot(boolean isHost) throws IOException {
-        try (RaftServer server = server(isHost).set("newestFeatures", "1").start()) {
+        RaftServerBuilder held = isHost
+                ? server(true).groups(group -> OldLevels.upTo(1, group).stateMachine(text))
+                : server(false).node(node -> OldLevels.upTo(1, node));
+        try (RaftServer server = held.start()) {
             RaftNode node = serving(server, isHost);
             Eventually.holds("the failure", node.snapshot()::isCompletedExceptionally);
 

@@ -3,9 +3,6 @@ package io.raftkit.coordination;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkit.RaftNode;
-import io.raftkit.fixtures.Text;
-import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
 import io.raftkit.typed.Codec;
 import java.time.Duration;

@@ -325,7 +325,7 @@ class PlacementTest {
         Member former = configuration().member(N1).orElseThrow();
         run("n3", new Step.Move(A, cluster, N1, endpoint("n4")));
         List<Tap> others = List.of(tap("n2"), tap("n3"), tap("n4"));
-        others.forEach(tap -> tap.loseTo(N1, HostMessage.Placing.class::isInstance)); 
+        others.forEach(tap -> tap.loseTo(N1, HostMessage.Placing.class::isInstance));
         CompletableFuture<Void> discarded = LocalHost.of(hosts.host("n1")).run(discard("n1", "n2"));
         hosts.loop.pass(VirtualCluster.ELECTION_TIMEOUT);
         var administration = hosts.awaitLeader("a").administration();

@@ -104,11 +104,13 @@ public final class ServerMetrics implements AutoCloseable {
     }
 
     /**
-     * Registers the processor meters. Two of Micrometer's meter names violate the naming rules of Prometheus, so those
-     * values are also exported as {@code system.cpu.cores} and {@code process.cpu}.
+     * Registers the processor meters. Two of Micrometer's meter names violate the naming rules of Prometheus, so they
+     * are replaced by {@code system.cpu.cores} and {@code process.cpu}.
      */
     private static void bindProcessor(MeterRegistry registry) {
         new ProcessorMetrics().bindTo(registry);
+        registry.find("system.cpu.count").meters().forEach(registry::remove);
+        registry.find("process.cpu.time").meters().forEach(registry::remove);
 
         Gauge.builder("system.cpu.cores", Runtime.getRuntime()::availableProcessors)
                 .description("The processors that the JVM may use")

@@ -136,19 +136,14 @@ class ServerMetricsIT {
     @Test
     @Tag("full")
     void promtoolFindsNothingWrongInTheMetrics(@TempDir Path directory) throws Exception {
-        // These deprecated names break its rules.
-        String current = text.replaceAll("(?m)^(# \\w+ )?(system_cpu_count|process_cpu_time_ns_total) .*\\n", "");
-        promtool(Files.writeString(directory.resolve("metrics.txt"), current), "check", "metrics");
+        promtool(Files.writeString(directory.resolve("metrics.txt"), text), "check", "metrics");
     }
 
     @Test
-    void processorMetricsHaveTheNamesOfEveryRelease() {
+    void processorMetricsFollowTheNamingRules() {
         assertThat(text.lines().map(line -> line.split(" ", 2)[0]))
-                .contains(
-                        "system_cpu_count",
-                        "system_cpu_cores",
-                        "process_cpu_time_ns_total",
-                        "process_cpu_seconds_total");
+                .contains("system_cpu_cores", "process_cpu_seconds_total")
+                .doesNotContain("system_cpu_count", "process_cpu_time_ns_total");
     }
 
     @Test

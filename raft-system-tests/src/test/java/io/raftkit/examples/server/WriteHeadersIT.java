@@ -61,16 +61,6 @@ class WriteHeadersIT {
     }
 
     @Test
-    void oneServerHoldsNewFeaturesBack(@TempDir Path other) throws Exception {
-        try (ServerCluster held = new ServerCluster(other)) {
-            held.addArguments(3, "--newest-features", "0");
-            held.startAll();
-            assertThat(held.post(1, "/a=1").statusCode()).isEqualTo(200);
-            assertThat(held.put(1, "a", "2", "TTL", "60").statusCode()).isEqualTo(501);
-        }
-    }
-
-    @Test
     void valueIsReplacedByItsTagAlsoAfterARestartOfAllServers() throws Exception {
         // With the keys, a request that must be repeated still gets its first answer.
         String old = tag(cluster.put(1, "b", "1", "If-None-Match", "*", "Idempotency-Key", "b1"));

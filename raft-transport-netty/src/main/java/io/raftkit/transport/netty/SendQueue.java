@@ -57,7 +57,7 @@ final class SendQueue {
     }
 
     /**
-     * Adds a message if there is room for it. 
+     * Adds a message if there is room for it.
      *
      * @return the number of dropped messages: those that made room for it, or the message itself
      */
@@ -92,7 +92,7 @@ final class SendQueue {
             congest(message.group());
         }
         long own = cost(message) + (message.isUrgent() ? 0 : lanes.bytesOf(message.group()));
-        while ( !fits(message)) {
+        while (!fits(message)) {
             EncodedMessage other = lanes.dropFromLongerThan(own);
             if (other == null) {
                 break;

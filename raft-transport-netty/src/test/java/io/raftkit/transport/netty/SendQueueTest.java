@@ -76,7 +76,7 @@ class SendQueueTest {
     void theBytesOfDroppedAndPolledMessagesAreSubtractedOnce() {
         for (int round = 0; round < 100; round++) {
             queue.offer(heartbeat(round));
-            queue.offer(ENTRIES, round % 2 == 0);
+            queue.offer(ENTRIES);
         }
         while (!all().isEmpty()) {
             // Until it is empty.
