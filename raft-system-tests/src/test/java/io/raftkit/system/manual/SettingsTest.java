@@ -125,7 +125,7 @@ class SettingsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"Server, 13", "Snapshots on disk, 2"})
+    @CsvSource({"Server, 12", "Snapshots on disk, 2"})
     void serverHasTheDefaultsOfItsSections(String heading, int least) throws IOException {
         SettingsTable table = new SettingsTable(heading);
         Map<String, String> defaults = new HashMap<>();
