@@ -320,9 +320,9 @@ class HostCommandsIT extends ThreeHosts {
         assertThat(await(levels, "status", "--group", "a").output())
                 .contains("RaftKit " + version + ", cluster "
                         + node.status().configuration().clusterId());
-        assertThat(run("status").output()).contains("(RaftKit " + version + ")");
+        assertThat(run("status").output()).contains("(RaftKit " + version + ")").doesNotContain("to 0.9.0 first");
         assertThat(run("status", "--json").output()).contains("\"version\" : \"" + version);
-        assertThat(fails(run("status", "--ignore-problems"))).contains("needs --group");
+
         assertThat(Tool.run("--version").output()).isEqualToIgnoringNewLines("raftkit " + version);
     }
 }

@@ -17,6 +17,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Commands against a server whose answers the test sets. */
 @Tag("full")
@@ -92,7 +94,6 @@ class HttpCommandsIT {
         answers.put("/ui/nodes/b", new Answer(200, view.formatted("b", 2, "a")));
 
         assertFails(run("status"), "several members report that they lead: a, b");
-        assertFails(run("status", "--ignore-problems"), "several members report that they lead: a, b");
     }
 
     @Test
@@ -142,13 +143,44 @@ class HttpCommandsIT {
     }
 
     @Test
-    void problemNamesTheOptionThatAsksOnlyForALeaderAndAnswers() {
+    void problemOfAMemberIsAlsoReportedAsAnError() {
         view("'b'", "no disk space");
-        assertFails(run("status"), "--ignore-problems");
-        assertThat(run("status", "--ignore-problems").exitCode()).isZero();
 
-        view("", "no disk space");
-        assertFails(run("status", "--ignore-problems"), "not connected to a");
+        assertFails(run("status"), "error: a member has a problem");
+    }
+
+    @Test
+    void deletedOptionAndCommandSayWhatToDo() {
+        Tool option = run("status", "--ignore-problems");
+        Tool command =
+                Tool.run("snapshot", "import", "--file", "f", "--id", "1", "--addr", ":6001", "--data", directory);
+
+        assertThat(option.output()).contains("'status --ignore-problems' no longer exists", "--can-stop");
+        assertThat(command.output()).contains("'snapshot import' no longer exists", "raftkit restore FILE");
+        assertThat(List.of(option.exitCode(), command.exitCode())).containsOnly(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0.4.0, true",
+        "0.8.0, true",
+        "0.8.1-SNAPSHOT, true",
+        "0.9.0-SNAPSHOT, false",
+        "0.9.0, false",
+        "0.10.0-SNAPSHOT, false",
+        "0.80.0, false",
+        "1.0.0, false",
+        "unknown, false"
+    })
+    void statusWarnsOfAServerThatIsTooOldForARollingUpgrade(String version, boolean isTooOld) {
+        String view = "{'role': 'follower', 'leader': 'b', 'cause': 'none', 'connected': ['b'], 'version': '%s'}";
+        answers.put("/ui/nodes/a", new Answer(200, view.formatted(version)));
+
+        Tool status = run("status");
+
+        assertThat(status.output().contains("upgrade a (" + version + ") to 0.9.0 first"))
+                .isEqualTo(isTooOld);
+        assertThat(status.exitCode()).isZero();
     }
 
     @Test

@@ -117,7 +117,7 @@ class SecondClusterIT {
     }
 
     private Tool status(String... ids) {
-        return Tool.run("status", "--ignore-problems", "--client", String.join(",", clientPorts(ids)));
+        return Tool.run("status", "--client", String.join(",", clientPorts(ids)));
     }
 
     @Test

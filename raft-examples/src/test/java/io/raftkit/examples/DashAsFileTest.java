@@ -22,7 +22,7 @@ class DashAsFileTest {
                 "backup -",
                 "backup --all-groups -",
                 "snapshot export --data data --file -",
-                "snapshot import --file backup.raft --id n1 --addr :7000 --data -",
+                "restore backup.raft --id n1 --addr :7000 --data -",
                 "restore backup.raft --id n1 --addr :7000 --data=-",
                 "recover --data data --until 7 --into - --yes",
                 "simulate --html -",

@@ -52,11 +52,6 @@ public final class StatusCommand implements Callable<Integer> {
     @Option(names = "--watch", description = "Repeat this every second, until you press Ctrl-C.")
     private boolean isWatching;
 
-    @Option(
-            names = "--ignore-problems",
-            description = "Exit with 0 if there is one leader and every member answers. For hosts, it needs --group.")
-    private boolean ignoresProblems;
-
     @Option(names = "--ignore-risks", description = "Show risks, but exit with 0 if nothing else is wrong.")
     private boolean ignoresRisks;
 
@@ -84,18 +79,15 @@ public final class StatusCommand implements Callable<Integer> {
         }
         try (HostsAccess servers = cluster.hosts()) {
             ClusterAccess standalone = servers.standaloneNodes().orElse(null);
-            if (standalone == null && ignoresProblems) {
-                throw new IOException("these servers are hosts of groups: --ignore-problems needs --group");
-            }
+
             return watch(() ->
                     standalone == null ? HostsSummary.show(servers, cluster, lost, ignoresRisks) : show(standalone));
         }
     }
 
     private void checkStop(NodeId id) throws IOException, InterruptedException {
-        if (isWatching || ignoresProblems) {
-            throw new ParameterException(
-                    Objects.requireNonNull(command).commandLine(), "--can-stop excludes --watch and --ignore-problems");
+        if (isWatching) {
+            throw new ParameterException(Objects.requireNonNull(command).commandLine(), "--can-stop excludes --watch");
         }
         if (cluster.hasGroup()) {
             try (ClusterAccess group = cluster.connect()) {
@@ -165,6 +157,7 @@ public final class StatusCommand implements Callable<Integer> {
         });
         table.annotate(VersionSummary.ofNodes(document) + RiskSummary.note(risks(nodes)));
         cluster.print(document, table);
+        VersionSummary.warning(document).ifPresent(cluster::warning);
         if (!cluster.isJson() && views.isUpgrading()) {
             note(holds(nodes, views));
         }
@@ -173,10 +166,7 @@ public final class StatusCommand implements Callable<Integer> {
                     .println("Members without a term are connected, but were not asked: their HTTP is on loopback.");
             cluster.out().println("To see their problems, run this on their machines, or use --client.");
         }
-        return hasNoConflict(nodes)
-                && verdict.hasLeader()
-                && isAcceptable(nodes)
-                && (ignoresProblems || !verdict.isAlarm());
+        return hasNoConflict(nodes) && verdict.hasLeader() && isAcceptable(nodes) && !verdict.isAlarm();
     }
 
     /**
@@ -249,14 +239,12 @@ public final class StatusCommand implements Callable<Integer> {
             return true;
         }
         boolean allAnswer = nodes.values().stream().allMatch(ServerView::isRunning);
-        if (allAnswer && !ignoresProblems && !isWatching) {
-            PrintWriter errors = Objects.requireNonNull(command).commandLine().getErr();
-            errors.println(
+        if (allAnswer && !isWatching) {
+            cluster.error(
                     isHealthy
-                            ? "error: a member has a risk; with --ignore-risks, the exit code is 0 all the same"
-                            : "error: a member has a problem; with --ignore-problems, the exit code is 0 all the same");
-            errors.flush();
+                            ? "a member has a risk; with --ignore-risks, the exit code is 0 all the same"
+                            : "a member has a problem");
         }
-        return allAnswer && ignoresProblems;
+        return false;
     }
 }

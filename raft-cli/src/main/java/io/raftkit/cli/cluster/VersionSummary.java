@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkit.cli.terminal.Output;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -11,19 +13,37 @@ import java.util.stream.Collectors;
  * status}, split its rows and search for ids, so the summary adds no line or column, and names no server.
  */
 final class VersionSummary {
+    /** Matches the versions before 0.9.0. A build of 0.9.0 itself may call itself {@code 0.9.0-SNAPSHOT}. */
+    private static final Pattern UNSUPPORTED = Pattern.compile("0\\.[0-8]\\..*");
+
     private VersionSummary() {}
+
+    /** A warning that names the servers that are too old for this release. {@code servers} maps ids to JSON statuses. */
+    static Optional<String> warning(JsonNode servers) {
+        List<String> old = servers.properties().stream()
+                .filter(server -> UNSUPPORTED
+                        .matcher(server.getValue().path("version").asText())
+                        .matches())
+                .map(server -> server.getKey() + " ("
+                        + server.getValue().path("version").asText() + ")")
+                .toList();
+        return old.isEmpty()
+                ? Optional.empty()
+                : Optional.of("servers before RaftKit 0.9.0 must not run together with later releases: upgrade "
+                        + String.join(", ", old) + " to 0.9.0 first (docs/operations/UPGRADING.md)");
+    }
 
     /** Summarizes the versions and cluster ids in {@code nodes}, which maps each node id to its JSON status. */
     static String ofNodes(JsonNode nodes) {
         List<JsonNode> views = having("term", nodes);
-        List<JsonNode> withCluster = having("clusterId", nodes); // skips old servers, which report no cluster id
+
         return "  (RaftKit %s, cluster %s, features %s of %s, application %s of %s)"
                 .formatted(
                         values(views, "version"),
-                        values(withCluster, "clusterId"),
-                        values(withCluster, "featureLevel"),
+                        values(views, "clusterId"),
+                        values(views, "featureLevel"),
                         values(views, "supportedFeatureLevel"),
-                        values(withCluster, "applicationVersion"),
+                        values(views, "applicationVersion"),
                         values(views, "supportedApplicationVersion"));
     }
 
@@ -42,7 +62,7 @@ final class VersionSummary {
                 .toList();
     }
 
-    /** The different values of a field, with {@code ?} for servers that do not name it. */
+    /** The different values of a field, with {@code ?} for servers that have none, such as a cluster id before bootstrap. */
     private static String values(List<JsonNode> views, String field) {
         String values = views.stream()
                 .map(view -> view.path(field).asText("?"))

@@ -2,7 +2,6 @@ package io.raftkit.client.admin;
 
 import io.raftkit.RaftNode;
 import io.raftkit.model.NodeId;
-import io.raftkit.phrases.Phrase;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -41,8 +40,8 @@ public record StateRepairs(RaftNode node) {
     private void requireOwn(NodeId member) {
         if (!member.equals(node.id())) {
             throw node.status().configuration().concerns(member)
-                    ? FailureCode.NO_ADDRESS.failure("node " + node.id() + " " + Phrase.NO_ADDRESS + " of " + member
-                            + ": send the request to that server, or to its client port")
+                    ? FailureCode.NO_ADDRESS.failure("node " + node.id() + " does not know the HTTP address of "
+                            + member + ": send the request to that server, or to its client port")
                     : MemberChanges.noMember(member);
         }
     }

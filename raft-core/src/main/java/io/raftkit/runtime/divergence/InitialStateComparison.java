@@ -5,7 +5,6 @@ import io.raftkit.consensus.Message.RequestChecksums;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.ReplicaDifference;
 import io.raftkit.model.Risk;
-import io.raftkit.phrases.Phrase;
 import io.raftkit.runtime.checksum.InitialStateDigest;
 import io.raftkit.runtime.checksum.StateDigest;
 import io.raftkit.runtime.checksum.StateHash;
@@ -186,7 +185,7 @@ final class InitialStateComparison {
         String others = differing.entrySet().stream()
                 .map(each -> each.getKey() + " with " + each.getValue().amount())
                 .collect(Collectors.joining(", "));
-        String text = "the members" + Phrase.INITIAL_STATES_DIFFER + ": " + settings.self() + " with " + ours.amount()
+        String text = "the members began with different data: " + settings.self() + " with " + ours.amount()
                 + ", "
                 + others + ". The log carries only changes: back up the member that has the right data, and restore"
                 + " that as a new cluster. Backups.create imports existing data";

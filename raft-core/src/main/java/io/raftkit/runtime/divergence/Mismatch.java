@@ -80,7 +80,7 @@ final class Mismatch {
     }
 
     private String where() {
-        return Phrase.RESULTS_DIFFER + "entries " + firstIndex + " to " + lastIndex;
+        return " in the results or events of entries " + firstIndex + " to " + lastIndex;
     }
 
     private List<ReplicaDifference> name(List<NodeId> members, String description) {

@@ -3,7 +3,6 @@ package io.raftkit.runtime.divergence;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.ReplicaDifference;
-import io.raftkit.phrases.Phrase;
 import io.raftkit.runtime.checksum.RunChecksums;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
@@ -152,8 +151,8 @@ final class UpgradeCheck {
 
     private void differs(long index, List<NodeId> majority) {
         int own = settings.levels().application();
-        String what =
-                settings.self() + " differs from " + Mismatch.list(majority) + Phrase.STATES_DIFFER + "entry " + index;
+        String what = settings.self() + " differs from " + Mismatch.list(majority) + " in its declared state at entry "
+                + index;
         String cause = "It runs version " + own + ", which must behave like version " + activeVersion()
                 + " until it is active: stop the rollout, and guard each change of logic by"
                 + " context.applicationVersion() >= " + own;

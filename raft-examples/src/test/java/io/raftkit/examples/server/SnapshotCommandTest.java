@@ -88,7 +88,7 @@ class SnapshotCommandTest {
                 directory.getFileSystem().supportedFileAttributeViews().contains("posix"), "needs POSIX permissions");
         Path backup = directory.resolve("backup.raft");
         run("export", "--data", serverWithSnapshots().toString(), "--file", backup.toString());
-        assertThat(importTo(directory.resolve("imported/1"), backup)).isZero();
+        assertThat(restoreTo(directory.resolve("imported/1"), backup)).isZero();
 
         List<String> readable = new ArrayList<>();
         try (Stream<Path> files = Files.walk(directory)) {
@@ -197,24 +197,24 @@ class SnapshotCommandTest {
         Path data = directory.resolve("new");
         for (byte[] content : List.of(damaged, Arrays.copyOf(sound, 100), new byte[0])) {
             Files.write(file, content);
-            assertThat(importTo(data, file)).isEqualTo(1);
+            assertThat(restoreTo(data, file)).isEqualTo(1);
             assertThatThrownBy(() -> ServerDirectory.open(data, NodeId.of("1"), false))
                     .isInstanceOf(BadInputException.class)
                     .hasMessageContaining("new is incomplete, because a restore has failed");
         }
         Files.delete(file);
-        assertThat(importTo(data, file)).isEqualTo(1);
+        assertThat(restoreTo(data, file)).isEqualTo(1);
         assertThat(errors.toString()).endsWith("error: " + file + ": there is no such file" + System.lineSeparator());
 
         Files.write(file, sound);
-        assertThat(importTo(data, file)).isZero();
+        assertThat(restoreTo(data, file)).isZero();
         ServerDirectory.open(data, NodeId.of("1"), false).close();
-        assertThat(importTo(data, file)).isEqualTo(1);
+        assertThat(restoreTo(data, file)).isEqualTo(1);
         assertThat(errors.toString()).contains("new contains a server's data: name a new directory");
     }
 
-    private int importTo(Path data, Path file) {
-        return run("import", "--file", file.toString(), "--id", "1", "--addr", ":6001", "--data", data.toString());
+    private int restoreTo(Path data, Path file) {
+        return execute("restore", file.toString(), "--id", "1", "--addr", ":6001", "--data", data.toString());
     }
 
     @Test
@@ -234,12 +234,14 @@ class SnapshotCommandTest {
     }
 
     private int run(String... arguments) {
+        return execute(
+                Stream.concat(Stream.of("snapshot"), Stream.of(arguments)).toArray(String[]::new));
+    }
+
+    private int execute(String... arguments) {
         CommandLine commandLine = Main.commandLine();
         commandLine.setOut(new PrintWriter(printed, true));
         commandLine.setErr(new PrintWriter(errors, true));
-        String[] all = new String[arguments.length + 1];
-        all[0] = "snapshot";
-        System.arraycopy(arguments, 0, all, 1, arguments.length);
-        return commandLine.execute(all);
+        return commandLine.execute(arguments);
     }
 }

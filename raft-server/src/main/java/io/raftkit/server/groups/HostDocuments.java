@@ -12,7 +12,6 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftKitVersion;
-import io.raftkit.phrases.Phrase;
 import io.raftkit.server.http.HttpRequest;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.routes.OtherServers;
@@ -165,7 +164,7 @@ record HostDocuments(HostView view, HostHealth health, HostOperations operations
     private CompletableFuture<HttpResponse> passOn(NodeId id, HttpRequest request) {
         return others.passOn(id, request)
                 .orElseGet(() -> completedFuture(HttpResponse.problem(
-                        HttpResponse.NOT_FOUND, "this server " + Phrase.NO_ADDRESS + " of host " + id)));
+                        HttpResponse.NOT_FOUND, "this server does not know the HTTP address of host " + id)));
     }
 
     /**

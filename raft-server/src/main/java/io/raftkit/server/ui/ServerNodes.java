@@ -8,7 +8,6 @@ import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
-import io.raftkit.phrases.Phrase;
 import io.raftkit.server.http.HttpRequest;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.routes.CodedResponses;
@@ -70,7 +69,7 @@ public record ServerNodes(RaftNode node, Supplier<ServerMetrics> metrics, OtherS
                 ? completedFuture(HttpResponse.problem(HttpResponse.NOT_FOUND, "node " + id + " is not a member"))
                 : others.passOn(NodeId.of(id), request)
                         .orElseGet(() -> completedFuture(CodedResponses.of(
-                                FailureCode.NO_ADDRESS, "this server " + Phrase.NO_ADDRESS + " of node " + id)));
+                                FailureCode.NO_ADDRESS, "this server does not know the HTTP address of node " + id)));
     }
 
     @Override

@@ -24,7 +24,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Finds certificates and keys in PEM text (RFC 7468). The JDK parses them. */
-final class Pem {
+public final class Pem {
     private static final int MAX_BYTES = 1 << 20;
 
     /** The byte order mark that some editors write, as ISO 8859-1 shows it. */
@@ -51,7 +51,7 @@ final class Pem {
      *
      * @throws IOException if it cannot be read; the message names it
      */
-    static byte[] read(Path file) throws IOException {
+    public static byte[] read(Path file) throws IOException {
         try (var source = Files.newInputStream(file)) {
             return source.readNBytes(MAX_BYTES);
         } catch (NoSuchFileException e) {
@@ -62,7 +62,7 @@ final class Pem {
     }
 
     /** All certificates in {@code content}, at least one. {@code file} names it in messages. */
-    static List<X509Certificate> certificates(String file, byte[] content) throws CertificateException {
+    public static List<X509Certificate> certificates(String file, byte[] content) throws CertificateException {
         String text = new String(content, StandardCharsets.ISO_8859_1);
         if (text.contains("-----BEGIN ")) { // else it may be DER, which must stay as it is
             text = OF_KEY.matcher(text.replace(MARK, "")).replaceAll("").strip();

@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +25,12 @@ public final class CertificateNames {
 
     /** The node ids; none if the certificate has no SAN extension, or an invalid one. */
     public static Set<String> of(X509Certificate certificate) {
-        return names(certificate, DNS_NAME);
+        return new TreeSet<>(names(certificate, DNS_NAME));
+    }
+
+    /** The node id that the certificate lists first. */
+    public static Optional<String> first(X509Certificate certificate) {
+        return names(certificate, DNS_NAME).stream().findFirst();
     }
 
     /** Whether the certificate has the name or the IP address that was dialled. Wildcards do not count. */
@@ -34,8 +40,8 @@ public final class CertificateNames {
                 : names(certificate, IP_ADDRESS).contains(dialled.getAddress().getHostAddress());
     }
 
-    private static Set<String> names(X509Certificate certificate, int type) {
-        Set<String> names = new TreeSet<>();
+    private static List<String> names(X509Certificate certificate, int type) {
+        List<String> names = new ArrayList<>();
         try {
             Collection<List<?>> alternatives = certificate.getSubjectAlternativeNames();
             for (List<?> each : alternatives == null ? List.<List<?>>of() : alternatives) {
@@ -44,7 +50,7 @@ public final class CertificateNames {
                 }
             }
         } catch (CertificateParsingException e) {
-            return Set.of();
+            return List.of();
         }
         return names;
     }
