@@ -17,7 +17,6 @@ import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Risk;
-import io.raftkit.phrases.Phrase;
 import io.raftkit.runtime.NodeMonitor;
 import java.util.List;
 import java.util.Locale;
@@ -86,7 +85,7 @@ final class HostSteps extends LocalHost {
                         health.isLive() && monitor.isOutvoted(),
                         risks.stream().anyMatch(risk -> risk.kind() == Risk.Kind.REPLICAS_DIFFER),
                         monitor.lastCommand(),
-                        risks.stream().map(Risk::description).anyMatch(Phrase.FILES_DELETED::isIn))
+                        ReplicaFacts.saysFilesDeleted(risks))
                 .withFirstMembers(firstMembers(group));
     }
 

@@ -194,15 +194,17 @@ class HttpCommandsIT {
 
     @Test
     void mixedVersionsChangeOnlyTheEndOfTheHeading() {
-        answers.put("/ui/nodes/a", new Answer(200, "{'role': 'follower', 'term': 1}"));
-        answers.put("/ui/nodes/b", new Answer(200, "{'role': 'leader', 'term': 1, 'version': '0.9.0'}"));
+        String view = "{'role': '%s', 'term': 1, 'committed': 7, 'applied': 6, 'version': '%s', 'featureLevel': 3,"
+                + " 'supportedFeatureLevel': %d}";
+        answers.put("/ui/nodes/a", new Answer(200, view.formatted("follower", "0.10.0", 4)));
+        answers.put("/ui/nodes/b", new Answer(200, view.formatted("leader", "0.9.0", 3)));
 
         assertThat(run("status").output().lines())
                 .containsExactly(
                         "NODE  ROLE      TERM  COMMITTED  APPLIED  CONNECTED TO  PROBLEM"
-                                + "  (RaftKit 0.9.0/?, cluster ?, features ? of ?, application ? of ?)",
-                        "a     follower  1     -          -",
-                        "b     leader    1     -          -");
+                                + "  (RaftKit 0.10.0/0.9.0, cluster ?, features 3 of 3/4, application 0 of 0)",
+                        "a     follower  1     7          6",
+                        "b     leader    1     7          6");
     }
 
     private void versions(String id, int runs, int declared, boolean isHeld) {
@@ -214,7 +216,11 @@ class HttpCommandsIT {
 
     @Test
     void statusNamesEachMemberThatHoldsAVersionBack() {
-        answers.put("/ui/nodes", new Answer(200, "{'nodes': ['a', 'b', 'c', 'd', 'e', 'f']}"));
+
+        answers.put("/ui/nodes", new Answer(200, "{'nodes': ['a', 'b', 'c', 'd', 'e', 'f', 'g']}"));
+        answers.put(
+                "/ui/nodes/g", new Answer(503, "this server does not know the HTTP address of node g", "no_address"));
+        view("'g'", "");
         versions("c", 1, 1, false);
         assertThat(run("status").output()).doesNotContain("HOLDS BACK");
         versions("b", 2, 2, false);
@@ -224,14 +230,15 @@ class HttpCommandsIT {
         assertThat(run("status").output().lines())
                 .containsSequence(
                         "NODE  RUNS  IN FORCE  HOLDS BACK APPLICATION VERSION 2",
-                        "a     ?     1         unknown: not asked",
+                        "a     0     1         runs an older version",
                         "b     2     1         no",
                         "c     1     1         runs an older version",
                         "d     2     1         has not caught up",
                         "e     2     1         waits for 'raftkit version confirm'",
-                        "f     ?     1         does not answer");
+                        "f     ?     1         does not answer",
+                        "g     ?     1         unknown: not asked");
         assertThat(run("status", "--json").output())
-                .containsSubsequence("unknown", "older_version", "not_caught_up", "confirmation", "no_answer");
+                .containsSubsequence("older_version", "not_caught_up", "confirmation", "no_answer", "unknown");
     }
 
     @Test

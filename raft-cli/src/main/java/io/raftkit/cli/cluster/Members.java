@@ -3,6 +3,10 @@ package io.raftkit.cli.cluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftkit.client.verdict.NodeViews;
+import io.raftkit.client.verdict.ServerView;
+import io.raftkit.client.verdict.Verdict;
+import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.Member;
@@ -13,6 +17,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -91,5 +96,13 @@ public record Members(@Nullable NodeId leader, long configurationIndex, List<Mem
                 .putPOJO("id", ids.apply(member.id()))
                 .put("addr", member.address())
                 .put("suffrage", suffrage(member)));
+    }
+
+    /** The {@link Verdict} on the cluster of these members. */
+    Verdict verdict(Map<String, ServerView> servers) {
+        NodeViews views = new NodeViews(servers);
+        return MixedClusters.among(servers).isPresent()
+                ? views.unknown("the servers belong to different clusters")
+                : views.verdict(new Configuration(ClusterId.NONE, members, replacing, 0));
     }
 }

@@ -1,5 +1,6 @@
 package io.raftkit.cli.cluster;
 
+import io.raftkit.client.verdict.ServerView;
 import io.raftkit.phrases.Phrase;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -22,8 +23,8 @@ final class MixedClusters {
     /** The cluster id from a server's status, or else from an error that matches {@link #REFUSAL}. */
     static Optional<String> clusterOf(ServerView server) {
         return Optional.ofNullable(server.details())
-                .map(ServerView.Details::inForce)
-                .map(ServerView.InForce::clusterId)
+                .map(ServerView.Details::versions)
+                .map(ServerView.Versions::clusterId)
                 .or(() -> REFUSAL.matcher(server.reason()).results().findFirst().map(found -> found.group(1)));
     }
 

@@ -1,9 +1,8 @@
 package io.raftkit.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.raftkit.client.verdict.ServerView;
 import io.raftkit.model.Risk;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -16,24 +15,8 @@ final class RiskSummary {
 
     private RiskSummary() {}
 
-    /** The risks in a server's JSON status.  */
-    static List<Risk> parse(JsonNode document) {
-        List<Risk> risks = new ArrayList<>();
-        for (JsonNode risk : document.path("risks")) {
-            risks.add(new Risk(
-                    Risk.Kind.ofLabel(risk.path("kind").asText()),
-                    risk.path("description").asText()));
-        }
-        return risks;
-    }
-
     static JsonNode json(List<Risk> risks) {
-        ArrayNode array = Cluster.JSON.createArrayNode();
-        risks.forEach(risk -> array.addObject()
-                .put("kind", risk.kind().label())
-                .put("alarm", risk.kind().isAlarm())
-                .put("description", risk.description()));
-        return array;
+        return Cluster.JSON.valueToTree(ServerView.toJson(risks));
     }
 
     /**

@@ -3,6 +3,7 @@ package io.raftkit.cli.cluster;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkit.cli.terminal.Output;
 import io.raftkit.client.verdict.NodeViews;
+import io.raftkit.client.verdict.ServerView;
 import io.raftkit.client.verdict.Verdict;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Risk;
@@ -133,12 +134,12 @@ public final class StatusCommand implements Callable<Integer> {
         Map<String, ServerView> first = servers.servers();
         // The members answer at different moments, so a transfer between two answers shows two leaders once.
         Map<String, ServerView> nodes = severalLeaders(first).isPresent() ? servers.servers() : first;
-        NodeViews views = ServerView.views(nodes);
+        NodeViews views = new NodeViews(nodes);
         Table table = new Table("NODE", "ROLE", "TERM", "COMMITTED", "APPLIED", "CONNECTED TO", "PROBLEM");
         ObjectNode document = Cluster.JSON.createObjectNode();
         Verdict verdict = judge(servers, nodes, table);
         nodes.forEach((id, view) -> {
-            ObjectNode member = view.json();
+            ObjectNode member = Cluster.JSON.valueToTree(view.toJson());
             views.hold(id)
                     .ifPresent(
                             hold -> member.put("holdsBackVersion", hold.name().toLowerCase(Locale.ROOT)));
@@ -146,16 +147,17 @@ public final class StatusCommand implements Callable<Integer> {
                 put(verdict, member);
             }
             document.set(id, member);
+            ServerView.Details own = view.details();
             table.add(
                     id,
-                    Objects.toString(view.role(), "-"),
-                    Objects.toString(view.log().term(), "-"),
-                    Objects.toString(view.log().committed(), "-"),
-                    Objects.toString(view.log().applied(), "-"),
+                    view.role().isEmpty() ? "-" : view.role(),
+                    own == null ? "-" : own.term(),
+                    own == null ? "-" : own.committed(),
+                    own == null ? "-" : own.applied(),
                     String.join(", ", view.connected()),
                     RiskSummary.problem(view.reason(), view.risks()));
         });
-        table.annotate(VersionSummary.ofNodes(document) + RiskSummary.note(risks(nodes)));
+        table.annotate(VersionSummary.ofNodes(nodes.values()) + RiskSummary.note(risks(nodes)));
         cluster.print(document, table);
         VersionSummary.warning(document).ifPresent(cluster::warning);
         if (!cluster.isJson() && views.isUpgrading()) {
@@ -175,11 +177,11 @@ public final class StatusCommand implements Callable<Integer> {
      */
     private static Verdict judge(ClusterAccess servers, Map<String, ServerView> nodes, Table table) {
         try {
-            Verdict verdict = ServerView.verdict(nodes, servers.members());
+            Verdict verdict = servers.members().verdict(nodes);
             table.annotate((verdict.kind() == Verdict.Kind.UNKNOWN ? "  (the cluster " : "  (") + verdict.text() + ")");
             return verdict;
         } catch (IOException e) {
-            return ServerView.views(nodes).unknown("the list of members cannot be read");
+            return new NodeViews(nodes).unknown("the list of members cannot be read");
         }
     }
 
@@ -192,10 +194,7 @@ public final class StatusCommand implements Callable<Integer> {
         Table table = new Table("NODE", "RUNS", "IN FORCE", "HOLDS BACK APPLICATION VERSION " + views.newestVersion());
         nodes.forEach((id, view) -> table.add(
                 id,
-                view.release()
-                        .map(ServerView.Release::application)
-                        .map(Object::toString)
-                        .orElse("?"),
+                view.details() == null ? "?" : view.details().versions().supportedApplication(),
                 views.activeVersion(),
                 views.hold(id).map(NodeViews.Hold::text).orElse("no")));
         return table;
@@ -220,8 +219,7 @@ public final class StatusCommand implements Callable<Integer> {
     /** A former leader whose Raft thread hangs reports no problem for its first few election timeouts. */
     private static Optional<String> severalLeaders(Map<String, ServerView> nodes) {
         List<String> leaders = nodes.keySet().stream()
-                .filter(id ->
-                        "leader".equals(Objects.requireNonNull(nodes.get(id)).role()))
+                .filter(id -> Objects.requireNonNull(nodes.get(id)).isLeader())
                 .toList();
         return leaders.size() < 2
                 ? Optional.empty()

@@ -2,9 +2,14 @@ package io.raftkit.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkit.cli.terminal.Output;
+import io.raftkit.client.verdict.ServerView;
+import io.raftkit.client.verdict.ServerView.Versions;
+import io.raftkit.deployment.HostFacts;
+import java.util.Collection;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -33,39 +38,33 @@ final class VersionSummary {
                         + String.join(", ", old) + " to 0.9.0 first (docs/operations/UPGRADING.md)");
     }
 
-    /** Summarizes the versions and cluster ids in {@code nodes}, which maps each node id to its JSON status. */
-    static String ofNodes(JsonNode nodes) {
-        List<JsonNode> views = having("term", nodes);
-
+    /** Summarizes the versions and cluster ids of the members of one cluster. */
+    static String ofNodes(Collection<ServerView> nodes) {
+        List<Versions> all = nodes.stream()
+                .map(ServerView::details)
+                .filter(Objects::nonNull)
+                .map(ServerView.Details::versions)
+                .toList();
         return "  (RaftKit %s, cluster %s, features %s of %s, application %s of %s)"
                 .formatted(
-                        values(views, "version"),
-                        values(views, "clusterId"),
-                        values(views, "featureLevel"),
-                        values(views, "supportedFeatureLevel"),
-                        values(views, "applicationVersion"),
-                        values(views, "supportedApplicationVersion"));
+                        values(all, Versions::raftKit),
+                        values(all, each -> Objects.toString(each.clusterId(), "?")),
+                        values(all, Versions::features),
+                        values(all, Versions::supportedFeatures),
+                        values(all, Versions::application),
+                        values(all, Versions::supportedApplication));
     }
 
-    /**
-     * Summarizes {@code hosts}, which maps each host id to its JSON status. Shows only RaftKit versions, because
-     * cluster ids and feature levels differ from group to group.
-     */
-    static String ofHosts(JsonNode hosts) {
-        return "  (RaftKit " + values(having("replicas", hosts), "version") + ")";
+    /** Summarizes only the RaftKit versions, because cluster ids and feature levels differ from group to group. */
+    static String ofHosts(Collection<HostFacts> hosts) {
+        return "  (RaftKit " + values(hosts, host -> host.context().version()) + ")";
     }
 
-    private static List<JsonNode> having(String field, JsonNode servers) {
-        return servers.properties().stream()
-                .map(Map.Entry::getValue)
-                .filter(view -> view.has(field))
-                .toList();
-    }
-
-    /** The different values of a field, with {@code ?} for servers that have none, such as a cluster id before bootstrap. */
-    private static String values(List<JsonNode> views, String field) {
-        String values = views.stream()
-                .map(view -> view.path(field).asText("?"))
+    /** The different values of a field; {@code ?} if no server has answered. */
+    private static <T> String values(Collection<T> servers, Function<T, Object> field) {
+        String values = servers.stream()
+                .map(field)
+                .map(Object::toString)
                 .distinct()
                 .sorted()
                 .collect(Collectors.joining("/"));

@@ -3,6 +3,7 @@ package io.raftkit.cli.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.raftkit.client.verdict.ServerView;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
@@ -124,9 +125,8 @@ class MemberCommandTest {
     }
 
     private static Map<String, ServerView> learner(String id, String problem) {
-        var log = new ServerView.Log(1L, 1L, 1L, 1L);
-        var details = new ServerView.Details("n1", log, null, null, null, null, List.of(), Map.of());
-        return Map.of(id, new ServerView("learner", problem, List.of(), null, details));
+        return Map.of(
+                id, ServerView.fromJson(Map.of("role", "learner", "reason", problem, "leader", "n1", "applied", 1)));
     }
 
     @Test
@@ -160,9 +160,19 @@ class MemberCommandTest {
     }
 
     private static ServerView server(String role, long applied, String cause, String... connected) {
-        var log = new ServerView.Log(1L, 1L, 1L, applied);
-        var details = new ServerView.Details("n1", log, cause, null, null, null, List.of(), Map.of());
-        return new ServerView(role, cause.equals("none") ? "" : cause, List.of(connected), null, details);
+        return ServerView.fromJson(Map.of(
+                "role",
+                role,
+                "reason",
+                cause.equals("none") ? "" : cause,
+                "cause",
+                cause,
+                "leader",
+                "n1",
+                "applied",
+                applied,
+                "connected",
+                List.of(connected)));
     }
 
     @ParameterizedTest

@@ -2,9 +2,14 @@ package io.raftkit.cli.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkit.client.ServerReport;
+import io.raftkit.client.ServerVersions;
 import io.raftkit.client.jobs.Survey;
 import io.raftkit.client.verdict.NodeViews;
 import io.raftkit.client.verdict.Report;
+import io.raftkit.client.verdict.ServerView;
+import io.raftkit.client.verdict.ServerView.Details;
+import io.raftkit.client.verdict.StatusReply;
 import io.raftkit.client.verdict.Verdict;
 import io.raftkit.deployment.HostFacts;
 import io.raftkit.deployment.ReplicaFacts;
@@ -13,9 +18,16 @@ import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
+import io.raftkit.model.Levels;
 import io.raftkit.model.Member;
+import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.NodeStatus;
+import io.raftkit.model.Risk;
+import io.raftkit.model.ServerRole;
 import io.raftkit.model.Suffrage;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -71,15 +83,13 @@ class VerdictTest {
         Members members = new Members(null, 1, voters("a", "b", "c").members(), List.of());
         Map<String, ServerView> views = Map.of(
                 "a",
-                        ServerView.parse(Cluster.JSON
-                                .createObjectNode()
-                                .put("leader", "b")
-                                .put("cause", "none")
-                                .put("term", 1)),
-                "b", new ServerView("leader", "", List.of("a"), "a", null),
-                "c", ServerView.silent("no answer"));
+                ServerView.fromJson(Map.of("leader", "b", "cause", "none", "term", 1)),
+                "b",
+                ServerView.seen("a", true),
+                "c",
+                ServerView.silent("no answer"));
 
-        Verdict verdict = ServerView.verdict(views, members);
+        Verdict verdict = members.verdict(views);
 
         assertThat(verdict.text()).isEqualTo("tolerates 0 more failures, judged by connections");
         assertThat(objection(verdict, "c", 0)).contains("unknown", "use --client");
@@ -122,9 +132,9 @@ class VerdictTest {
             if (id.equals(ids.get(ids.size() - 1))) {
                 view.putAll(ofLast);
             }
-            views.put(id, ServerView.parse(Cluster.JSON.valueToTree(view)));
+            views.put(id, ServerView.fromJson(view));
         }
-        return ServerView.views(views).verdict(configuration);
+        return new NodeViews(views).verdict(configuration);
     }
 
     @Test
@@ -137,15 +147,7 @@ class VerdictTest {
 
     @Test
     void voterOnDeletedFilesCanStopButDoesNotCountForAnother() {
-        Verdict deleted = overHttp(
-                voters("a", "b", "c"),
-                Map.of(
-                        "risks",
-                        List.of(Map.of(
-                                "kind",
-                                "damage",
-                                "description",
-                                "log/1.seg was deleted or replaced while its log is open"))));
+        Verdict deleted = overHttp(voters("a", "b", "c"), Map.of("filesDeleted", true));
         Verdict damaged = overHttp(voters("a", "b", "c"), Map.of("risks", List.of(Map.of("kind", "damage"))));
 
         assertThat(objection(deleted, "b", 0)).contains("in trouble: c");
@@ -158,20 +160,39 @@ class VerdictTest {
     }
 
     @Test
-    void outvotedIsReadFromThePhraseOnlyWithoutTheField() {
-        assertThat(objectionToB(Map.of("reason", OUTVOTED))).contains("outvoted");
-        assertThat(objectionToB(Map.of("outvoted", true))).contains("outvoted");
-        assertThat(objectionToB(Map.of("reason", OUTVOTED, "outvoted", false))).isEmpty();
+    void outvotedAndDeletedFilesAreReadFromTheTextsOfAClientPort() {
+        Risk deleted = new Risk(Risk.Kind.DAMAGE, "1.seg was deleted or replaced while its log is open");
+
+        assertThat(atClientPort(OUTVOTED).details())
+                .returns(true, Details::isOutvoted)
+                .returns(false, Details::hasDeletedFiles);
+        assertThat(atClientPort(DIFFERENCE, deleted).details())
+                .returns(false, Details::isOutvoted)
+                .returns(true, Details::hasDeletedFiles);
     }
 
     @Test
-    void deletedFilesAreReadFromThePhraseOnlyWithoutTheField() {
-        var risks =
-                List.of(Map.of("kind", "damage", "description", "1.seg was deleted or replaced while its log is open"));
+    void viewIsReadFromItsJsonAsItWasWritten() throws IOException {
+        ServerView view = atClientPort(OUTVOTED, new Risk(Risk.Kind.DAMAGE, "x"));
 
-        assertThat(objectionToB(Map.of("risks", risks))).contains("in trouble: c");
-        assertThat(objectionToB(Map.of("filesDeleted", true))).contains("in trouble: c");
-        assertThat(objectionToB(Map.of("risks", risks, "filesDeleted", false))).isEmpty();
+        Map<?, ?> json = Cluster.JSON.readValue(Cluster.JSON.writeValueAsString(view.toJson()), Map.class);
+
+        assertThat(ServerView.fromJson(json)).isEqualTo(view);
+        assertThat(view.toJson())
+                .containsEntry("members", List.of("a", "b", "d (learner)"))
+                .containsEntry("clusterId", null);
+    }
+
+    private static ServerView atClientPort(String reason, Risk... risks) {
+        Configuration members = voters("a", "b")
+                .with(Member.joining(Endpoint.parse("d=d:1"), Suffrage.LEARNER))
+                .with(new Levels(3, 1));
+        NodeStatus status = new NodeStatus(NodeId.of("d"), ServerRole.LEARNER, 2, A, 8, 7, 1, 9, 0, members, 1);
+        return ServerView.of(new StatusReply(
+                new ServerReport(status, new NodeHealth(true, false, Duration.ZERO, reason), List.of(A)),
+                new ServerVersions("0.9.0", new Levels(3, 5), 4, true),
+                List.of(risks),
+                true));
     }
 
     @Test
@@ -220,9 +241,10 @@ class VerdictTest {
     @Test
     void anOutvotedMemberHoldsBackItsVersion() {
         Map<String, Object> view =
-                Map.of("supportedApplicationVersion", 2, "declaredApplicationVersion", 2, "reason", OUTVOTED);
+                Map.of("supportedApplicationVersion", 2, "declaredApplicationVersion", 2, "outvoted", true);
 
-        assertThat(new NodeViews(Map.of("c", view)).hold("c")).hasValue(NodeViews.Hold.OUTVOTED);
+        assertThat(new NodeViews(Map.of("c", ServerView.fromJson(view))).hold("c"))
+                .hasValue(NodeViews.Hold.OUTVOTED);
     }
 
     @Test
@@ -239,7 +261,8 @@ class VerdictTest {
 
     @Test
     void anEmptiedServerOrAFollowerOfASilentLeaderCannotTell() {
-        NodeViews emptied = new NodeViews(Map.of("a", Map.of("role", "newcomer", "cause", "lost_data")));
+        NodeViews emptied =
+                new NodeViews(Map.of("a", ServerView.fromJson(Map.of("role", "newcomer", "cause", "lost_data"))));
 
         assertThat(emptied.verdict(voters()).text()).contains("unknown", "ask another server");
         assertThat(emptied.verdict(voters("a", "b", "c")).kind()).isEqualTo(Verdict.Kind.UNKNOWN);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.client.ServerReport;
 import io.raftkit.client.ServerVersions;
+import io.raftkit.client.verdict.StatusReply;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
@@ -20,7 +21,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ServerReportTest {
-    private static final ServerReports.Reply REPLY = new ServerReports.Reply(
+    private static final StatusReply REPLY = new StatusReply(
             new ServerReport(
                     new NodeStatus(
                             NodeId.of("n1"),

@@ -1,10 +1,10 @@
 package io.raftkit.server.ui;
 
+import io.raftkit.client.verdict.ServerView;
 import io.raftkit.model.Configuration;
 import io.raftkit.server.http.HttpRequest;
 import io.raftkit.server.http.HttpResponse;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -17,7 +17,7 @@ interface LiveNodes {
     Configuration configuration();
 
     /** What the page's own server knows about a member that is connected, but has no HTTP address. */
-    default Optional<Map<String, String>> seen(String id) {
+    default Optional<ServerView> seen(String id) {
         return Optional.empty();
     }
 

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftkit.RaftNode;
 import io.raftkit.client.admin.FailureCode;
+import io.raftkit.client.verdict.ServerView;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeHealth;
@@ -15,7 +16,6 @@ import io.raftkit.server.routes.OtherServers;
 import io.raftkit.server.routes.ServerMetrics;
 import io.raftkit.server.setup.Json;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -37,12 +37,13 @@ public record ServerNodes(RaftNode node, Supplier<ServerMetrics> metrics, OtherS
     }
 
     @Override
-    public Optional<Map<String, String>> seen(String id) {
+    public Optional<ServerView> seen(String id) {
         NodeId member = NodeId.of(id);
-        String role = member.equals(node.status().leader()) ? "leader" : "";
+
         return others.address(member).isEmpty()
                         && NodeView.connected(node.gauges()).contains(id)
-                ? Optional.of(Map.of("seenBy", node.id().value(), "role", role))
+                ? Optional.of(ServerView.seen(
+                        node.id().value(), member.equals(node.status().leader())))
                 : Optional.empty();
     }
 

@@ -3,6 +3,7 @@ package io.raftkit.server.ui;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftkit.client.verdict.NodeViews;
+import io.raftkit.client.verdict.ServerView;
 import io.raftkit.client.verdict.Verdict;
 import io.raftkit.model.Bytes;
 import io.raftkit.server.http.HttpRequest;
@@ -75,7 +76,7 @@ public final class VerdictDocument {
     }
 
     private static NodeViews views(Map<String, HttpResponse> answers, LiveNodes nodes) {
-        Map<String, Map<?, ?>> views = new TreeMap<>();
+        Map<String, ServerView> views = new TreeMap<>();
         answers.forEach((id, answer) -> {
             if (answer.status() == HttpResponse.OK) {
                 parse(answer).ifPresent(view -> views.put(id, view));
@@ -86,9 +87,9 @@ public final class VerdictDocument {
         return new NodeViews(views);
     }
 
-    private static Optional<Map<String, @Nullable Object>> parse(HttpResponse answer) {
+    private static Optional<ServerView> parse(HttpResponse answer) {
         try {
-            return Json.readObject(answer.body().toByteArray());
+            return Json.readObject(answer.body().toByteArray()).map(ServerView::fromJson);
         } catch (IOException e) {
             return Optional.empty(); // not JSON: a different program listens at that address
         }

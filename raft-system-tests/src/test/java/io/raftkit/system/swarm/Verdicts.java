@@ -1,9 +1,8 @@
 package io.raftkit.system.swarm;
 
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftkit.RaftNode;
 import io.raftkit.client.verdict.NodeViews;
+import io.raftkit.client.verdict.ServerView;
 import io.raftkit.client.verdict.Verdict;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.NodeGauges;
@@ -11,7 +10,6 @@ import io.raftkit.model.NodeHealth.Cause;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Suffrage;
-import io.raftkit.server.ui.NodeView;
 import io.raftkit.testkit.simulation.host.HostWorld;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +33,6 @@ final class Verdicts {
     private static final int MAX_STOPS = 2;
 
     private final Swarm swarm;
-    private final MeterRegistry noMetrics = new SimpleMeterRegistry();
 
     Verdicts(Swarm swarm) {
         this.swarm = swarm;
@@ -180,10 +177,10 @@ final class Verdicts {
     /** Like {@code status --server}: the node names the members, and each of them that runs answers. */
     private Verdict ask(Group group, RaftNode asked) {
         Configuration known = asked.status().configuration();
-        Map<String, Map<?, ?>> views = new TreeMap<>();
+        Map<String, ServerView> views = new TreeMap<>();
         for (NodeId id : group.servers()) {
             if (known.concerns(id) || id.equals(asked.id())) {
-                group.node(id).ifPresent(node -> views.put(id.value(), NodeView.of(node, noMetrics)));
+                group.node(id).ifPresent(node -> views.put(id.value(), ServerView.of(node)));
             }
         }
         return new NodeViews(views).verdict(known);
