@@ -1,7 +1,6 @@
 package io.raftkit.session;
 
 import io.raftkit.error.OverloadedException;
-import io.raftkit.phrases.Phrase;
 import io.raftkit.spi.SessionLink;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +61,7 @@ final class SessionBacklog {
 
     /** Records that the leader has refused a command because of its backlog. */
     void refused(OverloadedException refusal) {
-        awaitsCommits = Phrase.UNCOMMITTED.isIn(String.valueOf(refusal.getMessage()));
+        awaitsCommits = Bottleneck.COMMITS.hasCaused(refusal);
         leaderRefusedAt = link.nanoTime();
     }
 

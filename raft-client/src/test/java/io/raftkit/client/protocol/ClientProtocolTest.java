@@ -18,6 +18,7 @@ import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Published;
+import io.raftkit.session.Bottleneck;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -135,6 +136,31 @@ class ClientProtocolTest {
                 .isEqualTo("StateMachine DiskFull InvalidRequest Unreachable NotLeader OutcomeUnknown Overloaded"
                         + " ProposalLost ReadTimeout ResultTooLong SessionExpired EventsDropped ConfigurationConflict"
                         + " Unreachable Storage");
+    }
+
+    @Test
+    void bottleneckOfARefusalIsSentAsAValue() {
+        Frame commits = Failure.encode(3, Bottleneck.COMMITS.refusal("x"));
+        Frame stateMachine = Failure.encode(3, Bottleneck.STATE_MACHINE.refusal("x"));
+
+        assertThat(List.of(commits.value(), stateMachine.value())).containsExactly(2L, 1L);
+        assertThat(Failure.decode(commits, 0))
+                .matches(Bottleneck.COMMITS::hasCaused)
+                .matches(Failure::forbidsRetry);
+        assertThat(Failure.decode(stateMachine, 0))
+                .matches(refusal -> !Bottleneck.COMMITS.hasCaused(refusal))
+                .matches(Failure::forbidsRetry);
+    }
+
+    /** Servers and clients of 0.9.0 name and recognise this bottleneck only by these words. */
+    @Test
+    void bottleneckIsAlsoNamedInTheText() {
+        String text = "commands arrive faster than the links and disks commit them: send fewer";
+
+        assertThat(Bottleneck.COMMITS.encode()).isEqualTo(Bytes.utf8(text));
+        assertThat(Bottleneck.decode(Bytes.utf8(text))).isEqualTo(Bottleneck.COMMITS);
+        assertThat(Failure.decode(new Frame(Kind.FAILURE, 3, 1, text, bytes("07")), 0))
+                .matches(Bottleneck.COMMITS::hasCaused);
     }
 
     @Test

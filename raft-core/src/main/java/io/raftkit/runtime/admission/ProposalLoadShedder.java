@@ -3,11 +3,11 @@ package io.raftkit.runtime.admission;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.NodeGauges;
 import io.raftkit.model.Proposal;
-import io.raftkit.phrases.Phrase;
 import io.raftkit.runtime.node.Availability;
 import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.session.Bottleneck;
 import io.raftkit.spi.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,17 +27,6 @@ import java.util.function.BiConsumer;
  * </ul>
  */
 public final class ProposalLoadShedder {
-    /** The backlog in which a command has found no room, with the reason for a refusal. */
-    private enum Bottleneck {
-        COMMITS(Phrase.UNCOMMITTED.toString()),
-        STATE_MACHINE("the leader gets commands faster than its state machine applies them: send fewer");
-
-        private final String reason;
-
-        Bottleneck(String reason) {
-            this.reason = reason;
-        }
-    }
 
     /** The longest request that counts as small, such as the release of a lock. */
     private static final int SMALL_BYTES = 1024;
@@ -49,7 +38,7 @@ public final class ProposalLoadShedder {
     private final EventLoop apply;
     private final Inbox inbox;
     private final Availability availability;
-    private final BiConsumer<Proposal, String> refuse;
+    private final BiConsumer<Proposal, Bottleneck> refuse;
     private final Runnable advance;
     private final Runnable check;
     private final AtomicLong shed = new AtomicLong();
@@ -76,7 +65,7 @@ public final class ProposalLoadShedder {
             Inbox inbox,
             Availability availability,
             Lifecycle lifecycle,
-            BiConsumer<Proposal, String> refuse) {
+            BiConsumer<Proposal, Bottleneck> refuse) {
         this.timeoutNanos = settings.config().requestTimeout().toNanos();
         this.tickNanos = AdmissionTime.TICK.of(timeoutNanos);
         this.backlog = Backlog.ofCommands(timeoutNanos, apply.nanoTime());
@@ -99,7 +88,7 @@ public final class ProposalLoadShedder {
             return true;
         }
         if (!hold(proposal)) {
-            refuse.accept(proposal, bottleneck.reason);
+            refuse.accept(proposal, bottleneck);
         }
         return false;
     }
@@ -287,7 +276,7 @@ public final class ProposalLoadShedder {
     /** Admits queued commands while there is room. If the oldest is overdue, refuses all. */
     private void advance() {
         List<Proposal> refused = new ArrayList<>();
-        String reason = bottleneck.reason;
+        Bottleneck reason = bottleneck;
         synchronized (this) {
             long now = apply.nanoTime();
             if (isOverdue(now)) {

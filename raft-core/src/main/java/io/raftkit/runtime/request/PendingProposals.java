@@ -28,6 +28,7 @@ import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
+import io.raftkit.session.Bottleneck;
 import io.raftkit.session.SessionRequest;
 import io.raftkit.spi.EventLoop;
 import jakarta.inject.Inject;
@@ -181,8 +182,8 @@ public final class PendingProposals {
     }
 
     /** The reason is sent as the result of a forwarded proposal. */
-    private void refuse(Proposal proposal, String reason) {
-        decide(proposal.id(), Outcome.OVERLOADED, 0, Bytes.utf8(reason), null);
+    private void refuse(Proposal proposal, Bottleneck reason) {
+        decide(proposal.id(), Outcome.OVERLOADED, 0, reason.encode(), null);
     }
 
     /** Decides when proposals enter the core. */
@@ -470,7 +471,7 @@ public final class PendingProposals {
         if (request != null && outcome == Outcome.APPLIED) {
             request.answer().complete(index, result);
         } else if (request != null && outcome == Outcome.OVERLOADED && !result.isEmpty()) {
-            request.answer().completeExceptionally(new OverloadedException(result.toUtf8(), true));
+            request.answer().completeExceptionally(Bottleneck.decode(result).refusal(result.toUtf8()));
         } else if (request != null) {
             boolean isOfOpenSession = outcome == Outcome.UNSUPPORTED && !SessionRequest.opens(request.command());
             request.answer()
