@@ -47,9 +47,11 @@ module io.raftkit.core {
             io.raftkit.client,
             io.raftkit.coordination,
             io.raftkit.coordination.spring,
+            io.raftkit.metrics,
             io.raftkit.server,
             io.raftkit.storage.mapdb,
             io.raftkit.storage.rocksdb,
+            io.raftkit.testkit,
             io.raftkit.transport.netty;
     exports io.raftkit.rehearsal to
             io.raftkit.server;

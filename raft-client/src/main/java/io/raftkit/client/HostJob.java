@@ -1,11 +1,11 @@
 package io.raftkit.client;
 
-import io.raftkit.client.admin.FailureCode;
 import io.raftkit.client.call.Calls;
 import io.raftkit.client.call.Servers;
 import io.raftkit.client.jobs.Job;
 import io.raftkit.client.jobs.Task;
 import io.raftkit.model.NodeId;
+import io.raftkit.phrases.Causes;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -65,7 +65,7 @@ public final class HostJob {
         Runnable stop = () -> answer.completeExceptionally(servers.stopped());
         servers.onClose(stop);
         var unused = work.handle((result, failure) ->
-                failure == null ? answer.complete(result) : answer.completeExceptionally(FailureCode.cause(failure)));
+                failure == null ? answer.complete(result) : answer.completeExceptionally(Causes.of(failure)));
         var unusedToo = answer.whenComplete((result, failure) -> {
             servers.forget(stop);
             work.cancel(false);

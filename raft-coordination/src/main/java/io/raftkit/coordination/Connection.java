@@ -7,6 +7,7 @@ import io.raftkit.error.SessionExpiredException;
 import io.raftkit.error.UndecidedException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClockReading;
+import io.raftkit.phrases.Causes;
 import io.raftkit.spi.RequestFuture;
 import io.raftkit.spi.SessionLink;
 import java.time.Duration;
@@ -159,7 +160,7 @@ final class Connection {
             if (failure == null) {
                 copy.complete(null);
             } else {
-                copy.completeExceptionally(Failures.cause(failure));
+                copy.completeExceptionally(Causes.of(failure));
             }
         });
         return copy;
@@ -186,7 +187,7 @@ final class Connection {
     /** Completes when the cluster has answered: the session is then renewed, or has ended. */
     CompletableFuture<Void> renew() {
         return insist(NOTHING).thenAccept(done -> {}).exceptionallyCompose(failure -> {
-            if (Failures.cause(failure) instanceof SessionExpiredException) {
+            if (Causes.of(failure) instanceof SessionExpiredException) {
                 isEnded = true;
                 return CompletableFuture.completedFuture(null);
             }
@@ -212,7 +213,7 @@ final class Connection {
     /** Proposes a command without a time limit, and retries after each {@link OverloadedException}. */
     private CompletableFuture<Bytes> insist(Bytes command) {
         return propose(command, true).exceptionallyCompose(failure -> {
-            if (!(Failures.cause(failure) instanceof OverloadedException)) {
+            if (!(Causes.of(failure) instanceof OverloadedException)) {
                 return CompletableFuture.failedFuture(failure);
             }
             return after(RETRY_DELAY).thenCompose(now -> insist(command));
@@ -246,7 +247,7 @@ final class Connection {
                 .thenApply(Connection::token)
                 .whenComplete((token, failure) -> {
                     if (failure != null) {
-                        claim.refuse(Failures.cause(failure));
+                        claim.refuse(Causes.of(failure));
                     } else if (token == PermitTable.TOO_MANY) {
                         claim.refuse(tooManyClaims());
                     } else if (token != PermitTable.NONE) {
@@ -341,7 +342,7 @@ final class Connection {
             if (failure == null) {
                 granted(claim, token);
             } else {
-                claim.refuse(Failures.cause(failure));
+                claim.refuse(Causes.of(failure));
             }
         });
     }

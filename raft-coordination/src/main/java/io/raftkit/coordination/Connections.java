@@ -5,6 +5,7 @@ import io.raftkit.Session;
 import io.raftkit.error.NodeStoppedException;
 import io.raftkit.error.OverloadedException;
 import io.raftkit.error.RaftException;
+import io.raftkit.phrases.Causes;
 import io.raftkit.spi.SessionLink;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -182,7 +183,7 @@ final class Connections {
     }
 
     private void connected(@Nullable Throwable failure) {
-        Throwable cause = failure == null ? null : Failures.cause(failure);
+        Throwable cause = failure == null ? null : Causes.of(failure);
         List<Request> refused;
         synchronized (this) {
             isConnecting = false;

@@ -7,6 +7,7 @@ import io.raftkit.error.NotLeaderException;
 import io.raftkit.error.SessionExpiredException;
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
+import io.raftkit.phrases.Causes;
 import io.raftkit.phrases.Durations;
 import io.raftkit.server.RaftServer;
 import io.raftkit.server.RaftServerBuilder;
@@ -363,10 +364,10 @@ public final class Coordination implements AutoCloseable {
         var unused = read.whenComplete((applied, failure) -> {
             if (failure == null) {
                 Failures.passOn(answer, () -> result.accept(applied.result()));
-            } else if (Failures.cause(failure) instanceof NotLeaderException && link.nanoTime() < deadline) {
+            } else if (Causes.of(failure) instanceof NotLeaderException && link.nanoTime() < deadline) {
                 link.schedule(RETRY_DELAY, () -> link.executeApart(() -> query(query, deadline, answer, result)));
             } else {
-                answer.completeExceptionally(Failures.cause(failure));
+                answer.completeExceptionally(Causes.of(failure));
             }
         });
         if (!read.isDone()) {

@@ -8,6 +8,7 @@ import io.raftkit.error.RaftException;
 import io.raftkit.error.ResultTooLongException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Published;
+import io.raftkit.phrases.Causes;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -59,9 +60,9 @@ final class EventSubscription {
             if (failure == null) {
                 published.forEach(each -> each.events().forEach(news -> take(event, news)));
                 follow(published.get(published.size() - 1).index());
-            } else if (Failures.cause(failure) instanceof EventsDroppedException) {
+            } else if (Causes.of(failure) instanceof EventsDroppedException) {
                 read(Consistency.atLeast(index));
-            } else if (Failures.cause(failure) instanceof ResultTooLongException tooLong) {
+            } else if (Causes.of(failure) instanceof ResultTooLongException tooLong) {
                 read(Consistency.atLeast(tooLong.index()));
             } else {
                 later(failure, DELAY, () -> follow(index));
@@ -91,7 +92,7 @@ final class EventSubscription {
                 }
                 take(state, answer.result());
                 follow(answer.index());
-            } else if (Failures.cause(failure) instanceof RaftException e && e.retry() == RaftException.Retry.NEVER) {
+            } else if (Causes.of(failure) instanceof RaftException e && e.retry() == RaftException.Retry.NEVER) {
                 if (backoff.isZero() && !isClosed) {
                     LOG.warn(
                             "cannot read {}, and reports no changes until a later attempt succeeds: {}",
@@ -129,7 +130,7 @@ final class EventSubscription {
 
     private void later(Throwable failure, Duration delay, Runnable action) {
         failures.incrementAndGet();
-        if (!isClosed && !(Failures.cause(failure) instanceof NodeStoppedException)) {
+        if (!isClosed && !(Causes.of(failure) instanceof NodeStoppedException)) {
             access.sessions().schedule(delay, action);
         }
     }

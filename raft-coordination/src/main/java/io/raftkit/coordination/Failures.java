@@ -23,11 +23,6 @@ final class Failures {
 
     private Failures() {}
 
-    static Throwable cause(Throwable failure) {
-        boolean isWrapper = failure instanceof CompletionException || failure instanceof ExecutionException;
-        return isWrapper && failure.getCause() != null ? failure.getCause() : failure;
-    }
-
     /** Runs an action, and fails {@code answer} if it throws. */
     static void passOn(CompletableFuture<?> answer, Runnable action) {
         try {

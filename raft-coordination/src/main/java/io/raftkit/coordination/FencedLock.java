@@ -1,6 +1,7 @@
 package io.raftkit.coordination;
 
 import io.raftkit.coordination.PermitRequest.Side;
+import io.raftkit.phrases.Causes;
 import io.raftkit.phrases.Durations;
 import io.raftkit.session.LeaderAwareLink;
 import io.raftkit.spi.SessionLink;
@@ -89,7 +90,7 @@ public final class FencedLock {
             giveBack(answer);
             throw timedOut(timeout);
         } catch (ExecutionException e) {
-            Throwable cause = Failures.cause(e);
+            Throwable cause = Causes.of(e);
             if (cause instanceof TimeoutException || Connections.isTemporary(cause)) {
                 throw (TimeoutException) timedOut(timeout).initCause(cause);
             }

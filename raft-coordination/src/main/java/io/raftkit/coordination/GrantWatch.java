@@ -9,6 +9,7 @@ import io.raftkit.error.ResultTooLongException;
 import io.raftkit.error.UnreachableException;
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
+import io.raftkit.phrases.Causes;
 import io.raftkit.spi.SessionLink;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -143,10 +144,10 @@ final class GrantWatch {
             if (failure == null) {
                 answered();
                 EventSubscription.tell(() -> takeState(answer.result()));
-            } else if (Failures.cause(failure) instanceof ResultTooLongException) {
+            } else if (Causes.of(failure) instanceof ResultTooLongException) {
                 answered();
             } else {
-                failed(Failures.cause(failure), connection.isSure());
+                failed(Causes.of(failure), connection.isSure());
             }
         });
     }

@@ -6,6 +6,7 @@ import io.raftkit.error.OverloadedException;
 import io.raftkit.error.SessionExpiredException;
 import io.raftkit.error.UndecidedException;
 import io.raftkit.model.ClockReading;
+import io.raftkit.phrases.Causes;
 import io.raftkit.phrases.Durations;
 import io.raftkit.spi.RequestFuture;
 import io.raftkit.spi.SessionLink;
@@ -109,7 +110,7 @@ public final class Lease implements AutoCloseable {
         // close the coordination next.
         var unusedHook = answer.whenComplete((done, failure) -> request.cancel(false));
         var unused = request.whenComplete((granted, failure) -> {
-            Throwable cause = failure == null ? null : Failures.cause(failure);
+            Throwable cause = failure == null ? null : Causes.of(failure);
             boolean isLate = cause == null
                     && link.clocks().nanosSince(sent) > wanted.latestAnswer().toNanos();
             if (cause == null && granted <= PermitTable.NONE) {
@@ -271,10 +272,10 @@ public final class Lease implements AutoCloseable {
         var unused = request.whenComplete((done, failure) -> {
             if (failure == null) {
                 answer.complete(null);
-            } else if (mayPass(Failures.cause(failure)) && link.nanoTime() - deadline < 0) {
+            } else if (mayPass(Causes.of(failure)) && link.nanoTime() - deadline < 0) {
                 link.schedule(RETRY_DELAY, () -> link.executeApart(() -> release(keptUntil, deadline, answer)));
             } else {
-                answer.completeExceptionally(Failures.cause(failure));
+                answer.completeExceptionally(Causes.of(failure));
             }
         });
     }

@@ -2,6 +2,7 @@ package io.raftkit.coordination;
 
 import io.raftkit.error.OutcomeUnknownException;
 import io.raftkit.model.Bytes;
+import io.raftkit.phrases.Causes;
 import io.raftkit.spi.RequestFuture;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -48,7 +49,7 @@ final class PendingChange<T> extends RequestFuture<T> {
             if (failure == null) {
                 Failures.passOn(this, () -> answered(open, result, next));
             } else if (!isGivenUp()) {
-                completeExceptionally(Failures.cause(failure));
+                completeExceptionally(Causes.of(failure));
             }
         });
     }

@@ -7,6 +7,7 @@ import io.raftkit.error.ResultTooLongException;
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Published;
+import io.raftkit.phrases.Causes;
 import io.raftkit.spi.SessionLink;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -96,7 +97,7 @@ final class SharedEvents implements RaftAccess {
             for (Waiter waiter : end(request)) {
                 if (failure == null) {
                     deliver(waiter, published);
-                } else if (waiter.index > request.index && isPast(waiter, Failures.cause(failure))) {
+                } else if (waiter.index > request.index && isPast(waiter, Causes.of(failure))) {
                     ask(waiter);
                 } else {
                     waiter.answer.completeExceptionally(failure);

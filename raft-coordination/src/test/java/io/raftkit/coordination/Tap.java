@@ -6,6 +6,7 @@ import io.raftkit.error.EventsDroppedException;
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Published;
+import io.raftkit.phrases.Causes;
 import io.raftkit.spi.SessionLink;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -60,7 +61,7 @@ final class Tap implements RaftAccess {
             openEventRequests--;
             if (failure == null) {
                 published.forEach(each -> each.events().forEach(event -> eventBytes += event.length()));
-            } else if (Failures.cause(failure) instanceof EventsDroppedException) {
+            } else if (Causes.of(failure) instanceof EventsDroppedException) {
                 gaps++;
             }
         });

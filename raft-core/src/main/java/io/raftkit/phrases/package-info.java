@@ -1,4 +1,4 @@
-/** Internal: the parts of messages that other processes parse, and the format of durations in messages. */
+/** Internal: the parts of messages that other processes parse, and small functions on texts and failures. */
 @NullMarked
 package io.raftkit.phrases;
 

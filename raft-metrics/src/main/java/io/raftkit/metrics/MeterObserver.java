@@ -11,6 +11,7 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Snapshot;
+import io.raftkit.phrases.Causes;
 import io.raftkit.spi.NodeObserver;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -19,7 +20,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -206,8 +206,7 @@ public final class MeterObserver implements NodeObserver {
             Objects.requireNonNull(answered.get(request)).record(nanos, TimeUnit.NANOSECONDS);
             return;
         }
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = Causes.of(failure);
         FailureMeters meters = Objects.requireNonNull(failed.get(request))
                 .computeIfAbsent(
                         cause.getClass().getSimpleName(),

@@ -6,10 +6,10 @@ import io.raftkit.error.OutcomeUnknownException;
 import io.raftkit.error.RaftException;
 import io.raftkit.error.StorageException;
 import io.raftkit.error.UnreachableException;
+import io.raftkit.phrases.Causes;
 import java.nio.file.FileSystemException;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 
 /**
@@ -89,7 +89,7 @@ public enum FailureCode {
 
     /** The code that {@link #mark} has attached to a failure, if any. */
     public static Optional<FailureCode> given(Throwable failure) {
-        return Stream.of(cause(failure).getSuppressed())
+        return Stream.of(Causes.of(failure).getSuppressed())
                 .filter(Mark.class::isInstance)
                 .map(mark -> ((Mark) mark).code)
                 .findFirst();
@@ -97,7 +97,7 @@ public enum FailureCode {
 
     /** The code attached to a failure, or else the default code for its exception type. */
     public static FailureCode of(Throwable failure) {
-        return given(failure).orElseGet(() -> ofType(cause(failure)));
+        return given(failure).orElseGet(() -> ofType(Causes.of(failure)));
     }
 
     private static FailureCode ofType(Throwable cause) {
@@ -111,14 +111,9 @@ public enum FailureCode {
                 : FAILED;
     }
 
-    /** Unwraps a {@link CompletionException}; returns any other failure unchanged. */
-    public static Throwable cause(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-    }
-
     /** The message of a failure, followed by the message of its cause unless that is already included. */
     static String reason(Throwable failure) {
-        Throwable cause = cause(failure);
+        Throwable cause = Causes.of(failure);
         // The message of a FileSystemException may be only the name of the file.
         String what = cause.getMessage() == null || cause instanceof FileSystemException
                 ? cause.toString()

@@ -17,6 +17,7 @@ import io.raftkit.model.NodeGauges;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftKitVersion;
+import io.raftkit.phrases.Causes;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
@@ -328,7 +329,7 @@ public final class HostOperations {
     private CompletableFuture<Void> placed(CompletableFuture<Void> change) {
         return change.whenComplete((done, failure) -> onChange.run())
                 .exceptionallyCompose(failure -> failedFuture(
-                        FailureCode.cause(failure) instanceof InvalidRequestException
+                        Causes.of(failure) instanceof InvalidRequestException
                                 ? FailureCode.CONFLICT.failure(FailureCode.reason(failure))
                                 : failure));
     }

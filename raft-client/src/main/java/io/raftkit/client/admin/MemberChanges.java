@@ -15,6 +15,7 @@ import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Suffrage;
+import io.raftkit.phrases.Causes;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -173,7 +174,7 @@ public record MemberChanges(
      */
     private Throwable explained(NodeStatus before, Throwable failure) {
         NodeStatus now = view.get();
-        boolean isUnderWay = FailureCode.cause(failure) instanceof OutcomeUnknownException
+        boolean isUnderWay = Causes.of(failure) instanceof OutcomeUnknownException
                 && !before.isLeader()
                 && now.term() == before.term()
                 && now.configurationIndex() > before.configurationIndex();

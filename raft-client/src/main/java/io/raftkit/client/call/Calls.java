@@ -1,7 +1,6 @@
 package io.raftkit.client.call;
 
 import io.raftkit.Consistency;
-import io.raftkit.client.admin.FailureCode;
 import io.raftkit.client.protocol.FairShare;
 import io.raftkit.client.protocol.Frame;
 import io.raftkit.client.protocol.Frame.Kind;
@@ -11,6 +10,7 @@ import io.raftkit.error.RaftException;
 import io.raftkit.error.TransportException;
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
+import io.raftkit.phrases.Causes;
 import io.raftkit.phrases.Durations;
 import io.raftkit.spi.RequestFuture;
 import java.time.Duration;
@@ -93,7 +93,7 @@ public final class Calls {
     public <T> CompletableFuture<T> asChange(CompletableFuture<T> steps) {
         CompletableFuture<T> answer = newChange();
         var unused = steps.handle((result, failure) ->
-                failure == null ? answer.complete(result) : answer.completeExceptionally(FailureCode.cause(failure)));
+                failure == null ? answer.complete(result) : answer.completeExceptionally(Causes.of(failure)));
         return answer;
     }
 

@@ -17,15 +17,14 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Risk;
+import io.raftkit.phrases.Causes;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.RiskSource;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -276,18 +275,12 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
                                 .executeApart(
                                         failure == null
                                                 ? () -> answer.complete(null)
-                                                : () -> answer.completeExceptionally(cause(failure))));
+                                                : () -> answer.completeExceptionally(Causes.of(failure))));
             } catch (RuntimeException e) {
                 context.loop().executeApart(() -> answer.completeExceptionally(e));
             }
         });
         return answer;
-    }
-
-    private static Throwable cause(Throwable failure) {
-        return failure instanceof CompletionException
-                ? Objects.requireNonNullElse(failure.getCause(), failure)
-                : failure;
     }
 
     /** Stops accepting leadership and replicas, and fails the application's pending futures. */

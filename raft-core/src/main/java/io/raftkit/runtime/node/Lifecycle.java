@@ -3,6 +3,7 @@ package io.raftkit.runtime.node;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.NodeStoppedException;
 import io.raftkit.error.StorageException;
+import io.raftkit.phrases.Causes;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
@@ -42,8 +43,7 @@ public final class Lifecycle {
      * Stops the node permanently. Later failures are ignored. A {@link CompletionException} is unwrapped to its cause.
      */
     public void fail(Throwable reported) {
-        Throwable cause =
-                reported instanceof CompletionException && reported.getCause() != null ? reported.getCause() : reported;
+        Throwable cause = Causes.of(reported);
         if (!closed && failure.compareAndSet(null, cause)) {
             if (cause instanceof StorageException || cause instanceof InvalidRequestException) {
                 LOG.error("{} has failed and stops: {}", settings, cause.getMessage());

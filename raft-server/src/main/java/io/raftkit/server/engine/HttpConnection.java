@@ -30,10 +30,10 @@ import io.netty.util.ReferenceCountUtil;
 import io.raftkit.client.access.AuditLog;
 import io.raftkit.libraries.DirectMemory;
 import io.raftkit.model.Bytes;
+import io.raftkit.phrases.Causes;
 import io.raftkit.server.http.HttpRequest;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.http.RequestHandler;
-import io.raftkit.server.routes.Failures;
 import io.raftkit.server.routes.Health;
 import io.raftkit.server.routes.HttpAuthorizer;
 import io.raftkit.server.setup.ErrorText;
@@ -475,7 +475,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
             LOG.info(
                     "aborted the response to a {} request: {}",
                     request.method(),
-                    failure == null ? "" : ErrorText.of(Failures.causeOf(failure)));
+                    failure == null ? "" : ErrorText.of(Causes.of(failure)));
             // Without chunks, a client would mistake a normal close for the end of the body, so reset the connection.
             // Other clients miss the last chunk, and a reset could discard a part that explains the failure.
             if (isHttp10) {

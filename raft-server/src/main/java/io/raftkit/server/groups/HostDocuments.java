@@ -3,7 +3,6 @@ package io.raftkit.server.groups;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftkit.client.admin.DeploymentText;
-import io.raftkit.client.admin.FailureCode;
 import io.raftkit.client.admin.HostOperations;
 import io.raftkit.client.jobs.Survey;
 import io.raftkit.client.verdict.Verdict;
@@ -12,6 +11,7 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftKitVersion;
+import io.raftkit.phrases.Causes;
 import io.raftkit.server.http.HttpRequest;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.routes.OtherServers;
@@ -104,7 +104,7 @@ record HostDocuments(HostView view, HostHealth health, HostOperations operations
 
     private static Optional<String> failure(CompletableFuture<Void> work) {
         return work.isCompletedExceptionally()
-                ? Optional.of(work.handle((done, failure) -> ErrorText.of(FailureCode.cause(failure)))
+                ? Optional.of(work.handle((done, failure) -> ErrorText.of(Causes.of(failure)))
                         .join())
                 : Optional.empty();
     }

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftkit.client.admin.FailureCode;
 import io.raftkit.model.Bytes;
+import io.raftkit.phrases.Causes;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.setup.ErrorText;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +37,7 @@ public final class CodedResponses {
         FailureCode code = FailureCode.of(failure);
         return code == FailureCode.FAILED
                 ? Failures.response(failure).with(FailureCode.HEADER, code.label())
-                : of(code, ErrorText.of(FailureCode.cause(failure)));
+                : of(code, ErrorText.of(Causes.of(failure)));
     }
 
     /** The response to a failed change of members or leader, with its {@link FailureCode} in a header. */

@@ -3,11 +3,11 @@ package io.raftkit.server.routes;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftkit.model.NodeHealth;
+import io.raftkit.phrases.Causes;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.setup.ErrorText;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -78,8 +78,7 @@ public final class Health {
     }
 
     private static String message(Throwable failure) {
-        Throwable cause = failure.getCause();
-        return ErrorText.of(failure instanceof CompletionException && cause != null ? cause : failure);
+        return ErrorText.of(Causes.of(failure));
     }
 
     private static HttpResponse unavailable(String why) {

@@ -1,5 +1,6 @@
 package io.raftkit.server.settings;
 
+import io.raftkit.phrases.ByteOrderMarks;
 import io.raftkit.server.setup.Spelling;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -18,9 +19,6 @@ public final class TextSources {
     private static final Logger LOG = LoggerFactory.getLogger(TextSources.class);
     private static final String PROPERTIES = "raftkit.";
     private static final String VARIABLES = "RAFTKIT_";
-
-    /** {@link Properties#load} leaves a byte order mark in the first key: one character, or three if read as bytes. */
-    private static final String BYTE_ORDER_MARK = "^(\uFEFF|\u00EF\u00BB\u00BF)";
 
     /** Variables of the {@code raftkit} tool, often set in the shell that also starts a server, which ignores them. */
     private static final List<String> OF_COMMAND_LINE = List.of("RAFTKIT_SERVER", "RAFTKIT_WITHOUT");
@@ -92,7 +90,7 @@ public final class TextSources {
         properties.stringPropertyNames().forEach(name -> all.put(name, properties.getProperty(name)));
         properties.forEach((name, value) -> all.put(name.toString(), value.toString())); // non-string values too
         all.forEach((key, value) -> {
-            String name = key.replaceFirst(BYTE_ORDER_MARK, "");
+            String name = ByteOrderMarks.removedFrom(key); // Properties.load leaves one in the first key
             if (name.startsWith(PROPERTIES)) {
                 apply(given, find(name.substring(PROPERTIES.length()), name), name, value);
                 noteSource(given, Spelling.PROPERTIES);

@@ -79,6 +79,7 @@ public final class Boundaries {
                             "store.SharedDisk",
                             "store.SharedStore")),
             Map.entry("raft-storage-rocksdb", Set.of("damage.*", "phrases.Durations")),
+            Map.entry("raft-metrics", Set.of("phrases.Causes")),
             Map.entry("raft-snapshot", Set.of("backup.*", "damage.*", "libraries.*", "typed.state.MapKind")),
             Map.entry(
                     "raft-client",
@@ -101,7 +102,7 @@ public final class Boundaries {
                     Set.of(
                             "damage.*",
                             "deployment.*",
-                            "phrases.Phrase",
+                            "phrases.*",
                             "runtime.startup.*",
                             "libraries.DirectMemory",
                             "runtime.request.CancellationScope",
@@ -125,7 +126,7 @@ public final class Boundaries {
                             "client.verdict.*",
                             "damage.*",
                             "deployment.*",
-                            "phrases.Phrase",
+                            "phrases.*",
                             "runtime.startup.*",
                             "storage.mapdb.shared.SharedSurvey",
                             "server.setup.*",
@@ -139,13 +140,16 @@ public final class Boundaries {
                             "cli.cluster.BenchCommand",
                             "cli.terminal.DurationConverter",
                             "cli.terminal.NewPathConverter",
+                            "server.settings.Settings",
                             "server.setup.BadInputException",
+                            "server.setup.ConflictingSettingsException",
                             "server.setup.ServerDirectory",
                             "server.ui.LiveCluster",
                             "server.ui.LiveServer")),
             Map.entry(
                     "raft-testkit",
                     Set.of(
+                            "phrases.Causes",
                             "runtime.SkippingLoops",
                             "runtime.request.LendingLoop",
                             "runtime.TypedCommand",

@@ -126,7 +126,7 @@ record Layer(String packages, List<Layer> mayUse) {
             TESTKIT);
     static final Layer BENCH = layer(
             "bench..", MODEL, ERROR, CONSENSUS, SPI, RUNTIME, API, CODEC, MEMORY, NETTY, CLIENT, MAPDB, SNAPSHOT,
-            METRICS, ROCKSDB, TYPED, SERVER, DAMAGE);
+            METRICS, TYPED, SERVER, DAMAGE);
 
     private static Layer layer(String packages, Layer... mayUse) {
         return new Layer(packages, List.of(mayUse));

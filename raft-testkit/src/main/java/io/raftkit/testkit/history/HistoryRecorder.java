@@ -1,6 +1,7 @@
 package io.raftkit.testkit.history;
 
 import io.raftkit.error.RaftException;
+import io.raftkit.phrases.Causes;
 import io.raftkit.testkit.history.Operation.Outcome;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -8,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -152,8 +152,7 @@ public final class HistoryRecorder {
         }
 
         private void failed(Throwable failure) {
-            Throwable cause =
-                    failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+            Throwable cause = Causes.of(failure);
             boolean isSafe = cause instanceof RaftException raft && raft.retry() == RaftException.Retry.SAFE;
             if (query || isSafe) {
                 failed();

@@ -3,6 +3,7 @@ package io.raftkit.testkit.simulation.cluster;
 import io.raftkit.error.OutcomeUnknownException;
 import io.raftkit.error.RaftException;
 import io.raftkit.model.Bytes;
+import io.raftkit.phrases.Causes;
 import io.raftkit.testkit.simulation.observation.ClientRequest;
 import io.raftkit.testkit.simulation.observation.Hashing;
 import io.raftkit.testkit.simulation.observation.ObservedStateMachine;
@@ -14,7 +15,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -72,8 +72,7 @@ public final class ClientCalls {
                     results.add(request.result());
                 }
             } else {
-                Throwable cause =
-                        error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
+                Throwable cause = Causes.of(error);
                 request.fail(cause, isDefinite(request, cause));
             }
             completed(request);

@@ -7,6 +7,7 @@ import io.raftkit.error.UnreachableException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
+import io.raftkit.phrases.Causes;
 import io.raftkit.testkit.simulation.cluster.ClientProcess;
 import io.raftkit.testkit.simulation.cluster.SimulatedCluster;
 import io.raftkit.testkit.simulation.cluster.SimulatedNode;
@@ -20,7 +21,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -207,7 +207,7 @@ final class SessionClient {
 
     private void decide(CompletableFuture<Bytes> outcome, CompletableFuture<Bytes> answer, Duration waited) {
         var unused = answer.whenComplete((result, failure) -> {
-            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            Throwable cause = failure == null ? null : Causes.of(failure);
             if (cause instanceof UndecidedException undecided) {
                 Duration longer = waited.multipliedBy(2);
                 Bytes handle = undecided.handle();

@@ -9,6 +9,7 @@ import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
+import io.raftkit.phrases.Causes;
 import io.raftkit.runtime.SkippingLoops;
 import io.raftkit.spi.Admission;
 import io.raftkit.spi.EventLoop;
@@ -26,7 +27,6 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
@@ -227,7 +227,7 @@ final class Servers implements AutoCloseable {
         await(what, request::isDone);
         return request.handle((result, failure) -> Optional.ofNullable(failure))
                 .join()
-                .map(failure -> failure instanceof CompletionException ? failure.getCause() : failure);
+                .map(Causes::of);
     }
 
     /** Waits until all running nodes are voters, report that they are ready, and have applied the same, whole log. */

@@ -1,5 +1,6 @@
 package io.raftkit.transport.netty.tls;
 
+import io.raftkit.phrases.ByteOrderMarks;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -26,9 +27,6 @@ import java.util.regex.Pattern;
 /** Finds certificates and keys in PEM text (RFC 7468). The JDK parses them. */
 public final class Pem {
     private static final int MAX_BYTES = 1 << 20;
-
-    /** The byte order mark that some editors write, as ISO 8859-1 shows it. */
-    private static final String MARK = "\u00EF\u00BB\u00BF";
 
     private static final Pattern KEY =
             Pattern.compile("-----BEGIN (RSA |EC |)PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END \\1PRIVATE KEY-----");
@@ -65,7 +63,9 @@ public final class Pem {
     public static List<X509Certificate> certificates(String file, byte[] content) throws CertificateException {
         String text = new String(content, StandardCharsets.ISO_8859_1);
         if (text.contains("-----BEGIN ")) { // else it may be DER, which must stay as it is
-            text = OF_KEY.matcher(text.replace(MARK, "")).replaceAll("").strip();
+            text = OF_KEY.matcher(ByteOrderMarks.removedFrom(text))
+                    .replaceAll("")
+                    .strip();
         }
         List<X509Certificate> found = new ArrayList<>();
         try {
