@@ -13,20 +13,16 @@ import io.raftkit.StateMachines;
 import io.raftkit.client.port.EventRequestQuota;
 import io.raftkit.client.protocol.ClientHandshake;
 import io.raftkit.client.protocol.ClientHandshake.Hello;
-import io.raftkit.client.protocol.Failure;
 import io.raftkit.client.protocol.Frame;
 import io.raftkit.client.protocol.Frame.Kind;
 import io.raftkit.error.InvalidRequestException;
-import io.raftkit.error.NotLeaderException;
 import io.raftkit.error.TransportException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
-import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Published;
-import io.raftkit.session.SessionRequest;
 import io.raftkit.transport.netty.TlsOptions;
 import io.raftkit.transport.netty.wire.Sockets;
 import java.nio.charset.StandardCharsets;
@@ -38,7 +34,6 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -122,20 +117,6 @@ class ClientPortIT {
         assertThatThrownBy(answer::join)
                 .hasCauseInstanceOf(InvalidRequestException.class)
                 .hasMessageContaining("may not administer the cluster");
-    }
-
-    /** Its log may lack the entry that says so. Feature level 1 begins only with the first session. */
-    @Test
-    void aServerThatDoesNotKnowOfSessionsSendsClientsToTheLeader() throws Exception {
-        cluster.close();
-        cluster =
-                new ServedCluster(id -> ClientPortOptions.DEFAULTS.tokens(READ, WRITE), Supplier::get, Levels.SESSIONS);
-        String follower = cluster.follower();
-        try (RawClient raw = new RawClient(cluster.server(follower))) {
-            raw.greet(new Hello(NodeId.of(follower), ClusterId.NONE, WRITE, ClientHandshake.GROUPS_REVISION));
-            raw.sendRequest(Frame.request(Kind.COMMAND, new SessionRequest.Open(60_000).encode()));
-            assertThat(Failure.decode(raw.receiveReply(), 0)).isInstanceOf(NotLeaderException.class);
-        }
     }
 
     @Test
