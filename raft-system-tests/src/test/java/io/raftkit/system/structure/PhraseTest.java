@@ -17,22 +17,14 @@ class PhraseTest {
                 .containsExactly(
                         "UNCONFIRMED=unconfirmed: ",
                         "NO_MAJORITY=, and no majority shows which is right",
-                        "RESULTS_DIFFER= in the results or events of ",
-                        "STATES_DIFFER= in its declared state at ",
-                        "INITIAL_STATES_DIFFER= began with different data",
                         "OUTVOTED= is outvoted, so it is not ready",
                         "MAY_NOT_JOIN= may not join: ",
                         "TOO_OLD= understands only ",
                         "NEVER_BOOTSTRAPS= with neverBootstrap ",
                         "PEER_OF_CLUSTER= belongs to cluster ",
                         "SERVER_OF_CLUSTER= belongs to the cluster ",
-                        "OTHER_SERVER=this is ",
                         "NOT_EXPECTED=, not ",
-                        "UNKNOWN_QUERY=does not know the query",
                         "NEEDS_HTTPS=this port uses TLS: call it with https://",
-                        "GROUP_NEEDED=on a host of groups",
-                        "NO_ADDRESS=does not know the HTTP address",
-                        "SNAPSHOT_UNDER_WAY=it is being written",
                         "UNCOMMITTED=commands arrive faster than the links and disks commit them: send fewer",
                         "FILES_DELETED= was deleted or replaced while its log is open");
     }
