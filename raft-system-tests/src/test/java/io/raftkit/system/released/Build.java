@@ -36,6 +36,10 @@ record Build(Path root) {
         return target("raft-examples").resolve("raft-examples.jar");
     }
 
+    Path commandLineJar() {
+        return target("raft-cli").resolve("raftkit.jar");
+    }
+
     private Stream<String> inPom(Pattern pattern) {
         try {
             return pattern.matcher(Files.readString(root.resolve("pom.xml")))

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.fixtures.Eventually;
 import io.raftkit.testkit.contract.LoopbackPorts;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Replicas move from n1 to n4 beside hosts of 0.8.0, which neither send nor read the term of a confirmation. */
+/** Replicas move from n1 to n4, of which one runs the last release and the other this build. */
 @Tag("releases")
 class MixedMovesIT {
     private static final List<String> IDS = List.of("n1", "n2", "n3", "n4");
@@ -42,7 +41,7 @@ class MixedMovesIT {
 
     @ParameterizedTest(name = "the source runs the release: {0}")
     @ValueSource(booleans = {true, false})
-    void sourceDeletesItsReplicasIfAllOtherHostsRunAnotherVersion(boolean isSourceReleased) throws IOException {
+    void replicasLeaveTheirSourceAndSurviveAChangeOfVersion(boolean isSourceReleased) throws IOException {
         Build release = Release.last().build();
         for (String id : IDS) {
             start(id, id.equals("n1") == isSourceReleased ? release : Build.CURRENT);
@@ -64,6 +63,13 @@ class MixedMovesIT {
             await("n4", "read", group, "", "x");
             await("n4", "voters", group, "", group.equals("single") ? "[n4]" : "[n2, n3, n4]");
         }
+
+        // An upgrade or a rollback. The group "single" has no other replica, so only the disk of n4 can serve it.
+        Objects.requireNonNull(hosts.get("n4")).destroyForcibly().onExit().join();
+        start("n4", isSourceReleased ? release : Build.CURRENT);
+        for (String group : List.of("follower", "leader", "single", "cleaned")) {
+            await("n4", "read", group, "", "x");
+        }
     }
 
     private void create(String group, List<String> members, String leader) throws IOException {
@@ -77,11 +83,8 @@ class MixedMovesIT {
     }
 
     private void start(String id, Build build) throws IOException {
-        String classPath = build.runnableJar()
-                + File.pathSeparator
-                + Build.CURRENT.target("raft-system-tests").resolve("test-classes");
-        ProcessBuilder host = OtherJvm.of(classPath, "-Xmx128m", ScriptedHost.class.getName());
-        host.command().addAll(List.of("--id=" + id, "--members=" + endpoints(IDS), "--data=" + directory.resolve(id)));
+        String[] flags = {"--id=" + id, "--members=" + endpoints(IDS), "--data=" + directory.resolve(id)};
+        ProcessBuilder host = OtherJvm.program(build, ScriptedHost.class, flags);
         hosts.put(
                 id, host.redirectOutput(directory.resolve(id + ".txt").toFile()).start());
     }

@@ -1,11 +1,9 @@
 package io.raftkit.system.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.raftkit.fixtures.Eventually;
 import io.raftkit.system.released.ExampleServer.Member;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,15 +14,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicIntegerArray;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Three servers of a release are upgraded one by one, while a client writes to all of them. */
+/** Three servers of the last release are upgraded and rolled back one by one, while a client writes to all of them. */
 @Tag("releases")
 class RollingUpgradeIT {
     private static final int SIZE = 3;
@@ -35,13 +31,6 @@ class RollingUpgradeIT {
     private final AtomicIntegerArray acknowledgedBy = new AtomicIntegerArray(SIZE);
     private final ExecutorService client = Executors.newSingleThreadExecutor();
 
-    static Stream<Arguments> clusters() throws IOException {
-        return Stream.concat(
-                Release.all().stream().map(release -> arguments(release, List.of())),
-                // The first release had no state on disk.
-                Release.all().stream().skip(1).map(release -> arguments(release, List.of("--state=disk"))));
-    }
-
     @AfterEach
     void stop() {
         client.shutdownNow();
@@ -49,25 +38,26 @@ class RollingUpgradeIT {
     }
 
     @ParameterizedTest
-    @MethodSource("clusters")
-    void everyMixOfVersionsAcceptsWritesAndLosesNone(Release release, List<String> flags, @TempDir Path directory)
-            throws Exception {
+    @ValueSource(strings = {"heap", "disk"})
+    void everyMixOfVersionsAcceptsWritesAndLosesNone(String state, @TempDir Path directory) throws Exception {
+        Build release = Release.last().build();
+        List<String> flags = List.of("--state=" + state);
         List<Member> members = ExampleServer.cluster(directory, SIZE);
         for (Member member : members) {
-            servers.add(new ExampleServer(member, release.build().runnableJar().toString(), flags));
+            servers.add(new ExampleServer(member, release.runnableJar().toString(), flags));
         }
         Future<?> writes = client.submit(() -> write(members));
         awaitWritesAtEachServer();
 
-        // In the second turn, the new version restarts from what it has stored, at the newest feature level.
-        for (int step = 0; step < 2 * SIZE; step++) {
-            Member member = members.get(step % SIZE);
-            assertThat(member.send("POST", "/snapshot", "")).isPresent();
-            servers.get(step % SIZE).stop();
-            servers.set(
-                    step % SIZE,
-                    new ExampleServer(member, Build.CURRENT.runnableJar().toString(), flags));
-            awaitWritesAtEachServer();
+        // In the second turn, this build restarts from what it has stored. In the third, the release does.
+        for (Build build : List.of(Build.CURRENT, Build.CURRENT, release)) {
+            for (int i = 0; i < SIZE; i++) {
+                assertThat(members.get(i).send("POST", "/snapshot", "")).isPresent();
+                servers.get(i).stop();
+                servers.set(
+                        i, new ExampleServer(members.get(i), build.runnableJar().toString(), flags));
+                awaitWritesAtEachServer();
+            }
         }
         client.shutdown();
         writes.get();

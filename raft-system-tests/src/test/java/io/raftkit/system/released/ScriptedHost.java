@@ -13,47 +13,19 @@ import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeId;
 import io.raftkit.server.RaftServer;
-import io.raftkit.spi.StateMachine;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A host that reads lines of the form {@code COMMAND GROUP ARGUMENT}, and prints an answer to each. It uses only the
- * API of 0.8.0.
+ * A host that reads lines of the form {@code COMMAND GROUP ARGUMENT}, and prints an answer to each. It uses only API
+ * that the last release has too.
  */
 final class ScriptedHost {
     static final String ANSWER = "the host answers: ";
     static final String DONE = "done";
-
-    /** Holds the last command. */
-    private static final class Register implements StateMachine {
-        private Bytes value = Bytes.EMPTY;
-
-        @Override
-        public Bytes apply(ApplyContext context, Bytes command) {
-            value = command;
-            return Bytes.EMPTY;
-        }
-
-        @Override
-        public Bytes query(Bytes any) {
-            return value;
-        }
-
-        @Override
-        public Capture capture() {
-            return value::writeTo;
-        }
-
-        @Override
-        public void restore(InputStream source) throws IOException {
-            value = Bytes.wrap(source.readAllBytes());
-        }
-    }
 
     private final RaftHost host;
 
