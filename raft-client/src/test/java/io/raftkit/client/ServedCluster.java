@@ -1,12 +1,10 @@
 package io.raftkit.client;
 
 import io.raftkit.Consistency;
-import io.raftkit.OldLevels;
 import io.raftkit.RaftNode;
 import io.raftkit.error.RaftException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
-import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.spi.StateMachine;
@@ -99,15 +97,8 @@ final class ServedCluster implements AutoCloseable {
 
     /** {@code machine} makes the state machine of a node from new texts. */
     ServedCluster(Function<String, ClientPortOptions> options, Function<Supplier<StateMachine>, StateMachine> machine) {
-        this(options, machine, Levels.NEWEST);
-    }
 
-    ServedCluster(
-            Function<String, ClientPortOptions> options,
-            Function<Supplier<StateMachine>, StateMachine> machine,
-            int newestFeatures) {
         this.nodes = TestCluster.builder(3, id -> machine.apply(() -> new Text(id.value())))
-                .configure((id, node) -> OldLevels.upTo(newestFeatures, node))
                 .start();
         this.options = options;
         for (String id : List.of("n1", "n2", "n3")) {
