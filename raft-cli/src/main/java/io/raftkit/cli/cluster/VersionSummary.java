@@ -23,7 +23,7 @@ final class VersionSummary {
 
     private VersionSummary() {}
 
-    /** A warning that names the servers that are too old for this release. {@code servers} maps ids to JSON statuses. */
+    /** A warning that names the servers that are too old, given their JSON statuses by id. */
     static Optional<String> warning(JsonNode servers) {
         List<String> old = servers.properties().stream()
                 .filter(server -> UNSUPPORTED
