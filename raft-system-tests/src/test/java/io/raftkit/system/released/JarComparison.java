@@ -1,5 +1,8 @@
 package io.raftkit.system.released;
 
+import static japicmp.model.JApiCompatibilityChangeType.FIELD_REMOVED_IN_SUPERCLASS;
+import static japicmp.model.JApiCompatibilityChangeType.METHOD_REMOVED_IN_SUPERCLASS;
+
 import io.raftkit.system.structure.Boundaries;
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
@@ -7,6 +10,7 @@ import japicmp.cmp.JarArchiveComparatorOptions;
 import japicmp.config.Options;
 import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
+import japicmp.model.JApiCompatibilityChangeType;
 import japicmp.output.OutputFilter;
 import japicmp.output.stdout.StdoutOutputGenerator;
 import java.nio.file.Path;
@@ -18,6 +22,9 @@ import java.util.stream.Stream;
 
 /** Compares the API in two jars by the rules of the language, of which {@link ApiListing} knows only two. */
 final class JarComparison {
+    private static final Set<JApiCompatibilityChangeType> INHERITED =
+            Set.of(METHOD_REMOVED_IN_SUPERCLASS, FIELD_REMOVED_IN_SUPERCLASS);
+
     private final Options options = Options.newDefault();
     private final List<JApiClass> types;
     private final Set<String> remaining;
@@ -51,16 +58,22 @@ final class JarComparison {
                 .toList();
     }
 
-    private static Stream<String> brokenMembers(JApiClass type) {
+    private Stream<String> brokenMembers(JApiClass type) {
         List<String> members = new ArrayList<>();
         incompatible(type.getMethods()).forEach(method -> members.add(method.getName()));
         incompatible(type.getFields()).forEach(field -> members.add(field.getName()));
         incompatible(type.getConstructors()).forEach(constructor -> members.add("new"));
+        // A class is also incompatible if its superclass is. That change has a name of its own if it is in the API.
+        boolean inheritsFromApi = type.getSuperclass()
+                .getNewSuperclassName()
+                .filter(remaining::contains)
+                .isPresent();
         boolean isDeclarationBroken = Stream.<JApiCompatibility>concat(
                         Stream.of(type, type.getSuperclass()), type.getInterfaces().stream())
                 .flatMap(part -> part.getCompatibilityChanges().stream())
+                .filter(change -> !inheritsFromApi || !INHERITED.contains(change.getType()))
                 .anyMatch(change -> !change.isBinaryCompatible() || !change.isSourceCompatible());
-        if (isDeclarationBroken || members.isEmpty()) {
+        if (isDeclarationBroken || (members.isEmpty() && !inheritsFromApi)) {
             members.add("");
         }
         return members.stream();
@@ -76,6 +89,6 @@ final class JarComparison {
 
     /** The report of japicmp on the types that have such changes. */
     String report() {
-        return new StdoutOutputGenerator(options, types).generate();
+        return types.isEmpty() ? "" : new StdoutOutputGenerator(options, types).generate();
     }
 }

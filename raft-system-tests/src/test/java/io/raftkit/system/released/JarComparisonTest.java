@@ -22,6 +22,7 @@ class JarComparisonTest {
             public void start() {}
             private void internal() {}
             public static class Open {}
+            public static class Child extends Node { Child() { super(1); } }
             public interface Port { default void send() {} }
             public interface News { void read(); interface Kind {} }
             """);
@@ -29,6 +30,7 @@ class JarComparisonTest {
             public void start() {}
             public void added() {}
             public static final class Open {}
+            public static class Child extends Node { Child() { super(); } }
             public interface Port { void send(); }
             """);
         List<String> breaks = new JarComparison(released, current).breaks();
