@@ -20,8 +20,8 @@ import org.objectweb.asm.commons.AnalyzerAdapter;
 /** Messages do not show a {@code Duration} in its ISO form, such as {@code PT0.1S}. */
 @Tag("full")
 class PrintedDurationsTest {
-    /** The methods that print the ISO form. Tests of the releases expect these texts. Never add one. */
-    private static final Set<String> RELEASED = Set.of(
+    /** The methods that print the ISO form. Never add one. */
+    private static final Set<String> EXCEPTIONS = Set.of(
             "io/raftkit/Consistency.boundedStaleness",
             "io/raftkit/RaftNodeBuilder.linger",
             "io/raftkit/consensus/LeadershipTransfer.expire",
@@ -39,7 +39,7 @@ class PrintedDurationsTest {
         }
         assertThat(found)
                 .as("methods that convert a Duration to a string; use Durations.text or toMillis()")
-                .containsExactlyInAnyOrderElementsOf(RELEASED);
+                .containsExactlyInAnyOrderElementsOf(EXCEPTIONS);
     }
 
     private static void search(ClassReader type, Set<String> found) {

@@ -1,10 +1,8 @@
 package io.raftkit.system.workloads;
 
 import io.raftkit.RaftNode;
-import io.raftkit.runtime.request.LendingLoop;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URISyntaxException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -45,20 +43,7 @@ public final class Library extends URLClassLoader {
 
     @Override
     protected Class<?> findClass(String name) throws ClassNotFoundException {
-        if (name.equals(LendingLoop.class.getName())) {
-            return defineLendingLoop();
-        }
         return name.startsWith(Outcome.class.getName()) ? Class.forName(name) : super.findClass(name);
-    }
-
-    /** The simulated loops implement this interface, which the releases before 0.9.0 lack. */
-    private Class<?> defineLendingLoop() throws ClassNotFoundException {
-        try (InputStream file = LendingLoop.class.getResourceAsStream("LendingLoop.class")) {
-            byte[] bytes = Objects.requireNonNull(file).readAllBytes();
-            return defineClass(LendingLoop.class.getName(), bytes, 0, bytes.length);
-        } catch (IOException e) {
-            throw new ClassNotFoundException(LendingLoop.class.getName(), e);
-        }
     }
 
     /** Returns a function that runs the workload of the seed with a {@linkplain Workload#withTiming timing}. */
