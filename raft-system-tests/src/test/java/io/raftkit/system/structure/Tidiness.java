@@ -27,6 +27,7 @@ final class Tidiness {
 
     private static final Pattern SLEEP = Pattern.compile("\\b(?:Thread|TimeUnit\\s*\\.\\s*\\w+)\\s*\\.\\s*sleep\\b");
     private static final Pattern CLOCK = Pattern.compile("\\bSystem\\s*\\.\\s*(?:currentTimeMillis|nanoTime)\\b");
+    private static final Pattern DEPRECATED = Pattern.compile("@(?:java\\.lang\\.)?[Dd]eprecated\\b");
     private static final Pattern FIRST_SENTENCE = Pattern.compile("(?s)^/\\*\\*[\\s*]+\\w.*?\\.(?:\\s|</).*\\*/.*");
 
     private final String file;
@@ -76,6 +77,9 @@ final class Tidiness {
         }
         if (file.endsWith("Test.java")) {
             complainAbout(java.code(), SLEEP, "sleeps in a unit test");
+        }
+        if (file.contains("/src/main/")) {
+            complainAbout(text, DEPRECATED, "deprecates: delete it, and give the upgrade step in the changelog");
         }
         if (!mayReadTheClock()) {
             complainAbout(java.code(), CLOCK, "reads the clock: use the time of an EventLoop");

@@ -112,6 +112,16 @@ class TidyTest {
     }
 
     @Test
+    void deprecationInMainCodeIsFound() {
+        String deprecated = "/** @deprecated use b */\n@Deprecated(since = \"1\")\nvoid a();\n";
+        assertThat(complaints("a/src/main/java/A.java", deprecated))
+                .hasSize(2)
+                .contains(
+                        "a/src/main/java/A.java:2: deprecates: delete it, and give the upgrade step in the changelog");
+        assertThat(complaints("a/src/test/java/A.java", deprecated)).isEmpty();
+    }
+
+    @Test
     void packageWithoutADescriptionIsFound() {
         assertThat(complaints("a/package-info.java", "package a;\n")).hasSize(1);
         assertThat(complaints("a/package-info.java", "/** */\npackage a;\n")).hasSize(1);
@@ -132,30 +142,30 @@ class TidyTest {
     @Test
     void methodsAreMeasuredInEveryKindOfType() {
         JavaText text = new JavaText("""
-                @Names(only = "{")
-                record A<T>(int a, String record) {
-                    private static final int[] SIZES = {1, 2};
-                    A {
-                        check(a);
-                    }
-                    @Test
-                    void b() {
-                        for (int i = 0; i < 3; i++) {
-                            run(() -> { c(); });
-                        }
-                    }
-                    interface B {
-                        int d();
-                        default Class<?> e(String s) { return A.class; }
-                    }
-                    static final Object F = new Object() {
-                        @Override
-                        public String toString() {
-                            return "}";
-                        }
-                    };
+            @Names(only = "{")
+            record A<T>(int a, String record) {
+                private static final int[] SIZES = {1, 2};
+                A {
+                    check(a);
                 }
-                """);
+                @Test
+                void b() {
+                    for (int i = 0; i < 3; i++) {
+                        run(() -> { c(); });
+                    }
+                }
+                interface B {
+                    int d();
+                    default Class<?> e(String s) { return A.class; }
+                }
+                static final Object F = new Object() {
+                    @Override
+                    public String toString() {
+                        return "}";
+                    }
+                };
+            }
+            """);
         assertThat(text.methods())
                 .containsExactly(method(3, 1), method(4, 3), method(7, 6), method(15, 1), method(18, 4));
     }
