@@ -173,8 +173,9 @@ class HttpCommandsIT {
         "unknown, false"
     })
     void statusWarnsOfAServerThatIsTooOldForARollingUpgrade(String version, boolean isTooOld) {
-        String view = "{'role': 'follower', 'leader': 'b', 'cause': 'none', 'connected': ['b'], 'version': '%s'}";
-        answers.put("/ui/nodes/a", new Answer(200, view.formatted(version)));
+        String view = "{'role': 'follower', 'leader': 'b', 'cause': 'none', 'connected': ['b'], 'version': '" + version
+                + "'}";
+        answers.put("/ui/nodes/a", new Answer(200, view));
 
         Tool status = run("status");
 

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Each file has two hard links. {@code NAME-INCARNATION.first} is beside the replica's directory, so that the same
  * sync makes both durable. It never changes, so replicas with equal members share one file that is already durable.
- * {@code first-members} in the directory is the name that 0.3.0 reads, and takes precedence. Thread-safe.
+ * {@code first-members} in the directory takes precedence, and is the only name in the data of 0.3.0. Thread-safe.
  */
 final class FirstMemberFiles {
     private static final Logger LOG = LoggerFactory.getLogger(FirstMemberFiles.class);

@@ -90,9 +90,8 @@ record JsonSnapshotTest(Flavour flavour) {
         Bytes released = json("{'booked':{'empty':false}}");
 
         assertThat(codec.decode(codec.encode(hall))).isEqualTo(hall);
-        assertThat(codec.encode(hall))
-                .as("0.3.0 skips this field")
-                .isEqualTo(json("{'booked':{'empty':'gAAAAAAAAAAB'}}"));
+        assertThat(codec.encode(hall)).isEqualTo(json("{'booked':{'empty':'gAAAAAAAAAAB'}}"));
+
         assertThat(Flavour.command(codec, released)).isEqualTo(new Hall(new BitSet()));
         for (Bytes command : List.of(codec.encode(hall), released)) {
             assertThatIllegalArgumentException()

@@ -62,8 +62,8 @@ class MainTest {
                 "snapshot",
                 "snapshot export --data d",
                 "snapshot verify",
-                "snapshot import --file f --id 1 --data d",
-                "snapshot import --file f --id n/1 --addr :6001 --data d",
+                "restore f --id 1 --data d",
+                "restore f --id n/1 --addr :6001 --data d",
                 "storage",
                 "storage verify",
                 "storage dump --data d --from one"

@@ -506,12 +506,11 @@ public final class PendingProposals {
     }
 
     /**
-     * The error for a request of an open session while this node's feature level allows no sessions yet: the node is
-     * merely behind.
+     * The error for a request of an open session that a leader refuses because its feature level allows no
+     * sessions: that leader is out of date.
      */
     private static RaftException outdated(@Nullable NodeId leader) {
-        return new NotLeaderException(
-                "this node does not know yet that the cluster uses sessions: try again, or ask another node", leader);
+        return new NotLeaderException("the leader does not know yet that the cluster uses sessions: try again", leader);
     }
 
     private RaftException failure(Outcome outcome, long index, @Nullable NodeId leader) {

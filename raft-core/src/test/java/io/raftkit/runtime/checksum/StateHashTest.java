@@ -73,7 +73,9 @@ class StateHashTest {
     }
 
     private static StateHash decoded(ByteBuffer bytes) {
-        return Objects.requireNonNull(StateHash.decode(Bytes.wrap(bytes.array())));
+        byte[] sent = new byte[StateHash.BYTES];
+        bytes.get(0, sent);
+        return Objects.requireNonNull(StateHash.decode(Bytes.wrap(sent)));
     }
 
     @Test
