@@ -1,5 +1,6 @@
 package io.raftkit;
 
+import io.raftkit.phrases.Durations;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.List;
@@ -59,7 +60,7 @@ public final class Consistency {
      */
     public static Consistency boundedStaleness(Duration most) {
         if (most.isNegative() || most.compareTo(Duration.ofDays(365)) > 0) {
-            throw new IllegalArgumentException("the staleness must be 0 to 365 days, not " + most);
+            throw new IllegalArgumentException("the staleness must be 0 to 365 days, not " + Durations.text(most));
         }
         return new Consistency(AT_MOST + most + STALE, Kind.MAX_STALENESS, most.toNanos());
     }

@@ -78,13 +78,13 @@ public record RaftConfig(
         require(
                 heartbeatInterval.compareTo(Duration.ZERO) > 0,
                 "heartbeatInterval",
-                heartbeatInterval,
+                Durations.text(heartbeatInterval),
                 "more than zero");
         require(
                 electionTimeout.dividedBy(3).compareTo(heartbeatInterval) >= 0,
                 "electionTimeout",
-                electionTimeout,
-                "at least three times heartbeatInterval, " + heartbeatInterval);
+                Durations.text(electionTimeout),
+                "at least three times heartbeatInterval, " + Durations.text(heartbeatInterval));
         require(
                 requestTimeout.compareTo(Duration.ZERO) > 0,
                 "requestTimeout",

@@ -174,7 +174,7 @@ class TransferTest {
         assertThat(only(Effect.NotDone.class, leader.after(499).ticks())).isEmpty();
         assertThat(leader.proposes("y")).containsExactly(transferring("y", N2));
         assertThat(leader.after(1).ticks())
-                .contains(notDone(Effect.Failure.UNREACHABLE, "n2 did not take over within PT1S"));
+                .contains(notDone(Effect.Failure.UNREACHABLE, "n2 did not take over within 1 s"));
         assertThat(leader.status().isLeader()).isTrue();
         assertThat(only(Effect.Accept.class, leader.proposes("y"))).hasSize(1);
         assertThat(leader.transfersTo(N3)).as("another may be tried").isEmpty();

@@ -255,7 +255,7 @@ class LingerTest {
     @Test
     void aLingerOutsideItsRangeIsRefused() {
         assertThatThrownBy(() -> RaftNode.builder().linger(Duration.ofSeconds(1)))
-                .hasMessage("linger is PT1S but must be from 0 to 10 ms");
+                .hasMessage("linger is 1 s but must be from 0 to 10 ms");
         assertThatThrownBy(() -> RaftNode.builder().linger(Duration.ofNanos(-1)))
                 .isInstanceOf(IllegalArgumentException.class);
     }

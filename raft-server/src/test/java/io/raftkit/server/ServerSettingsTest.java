@@ -98,7 +98,7 @@ class ServerSettingsTest {
         --plain-text=yes          | expected one of [true, false], not 'yes'
         --on-damage=ignore        | expected one of [REFUSE, SET_ASIDE]
         --http=8000               | --http: expected "host:port"
-        --linger=1s               | --linger: linger is PT1S but must be
+        --linger=1s               | --linger: linger is 1 s but must be
         --newest-features=2       | remove the setting, and let the cluster's level rise
         --id                      | --id needs a value
         n1                        | expected a flag such as --id, not 'n1'

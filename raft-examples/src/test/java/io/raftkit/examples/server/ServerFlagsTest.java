@@ -56,10 +56,10 @@ class ServerFlagsTest {
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
         --election-timeout=3            | --election-timeout: expected a time such as 500ms
         --heartbeat-interval -1ms       | --heartbeat-interval: expected a time such as 500ms
-        --election-timeout=0s           | electionTimeout is PT0S but must be at least three
-        --heartbeat-interval=0ms        | heartbeatInterval is PT0S but must be more than zero
-        --election-timeout 299ms        | is PT0.299S but must be at least three times heartbeatInterval, PT0.1S
-        --heartbeat-interval=334ms      | is PT1S but must be at least three times heartbeatInterval, PT0.334S
+        --election-timeout=0s           | electionTimeout is 0 s but must be at least three
+        --heartbeat-interval=0ms        | heartbeatInterval is 0 s but must be more than zero
+        --election-timeout 299ms        | is 299 ms but must be at least three times heartbeatInterval, 100 ms
+        --heartbeat-interval=334ms      | is 1 s but must be at least three times heartbeatInterval, 334 ms
         --max-queued-bytes 1            | maxQueuedBytes is 1 but must be
         --keep-voters                   | --keep-voters needs a value
         --newest-features 2             | remove the setting, and let the cluster's level rise

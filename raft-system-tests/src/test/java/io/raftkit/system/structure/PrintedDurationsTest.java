@@ -20,13 +20,8 @@ import org.objectweb.asm.commons.AnalyzerAdapter;
 /** Messages do not show a {@code Duration} in its ISO form, such as {@code PT0.1S}. */
 @Tag("full")
 class PrintedDurationsTest {
-    /** The methods that print the ISO form. Never add one. */
-    private static final Set<String> EXCEPTIONS = Set.of(
-            "io/raftkit/Consistency.boundedStaleness",
-            "io/raftkit/RaftNodeBuilder.linger",
-            "io/raftkit/consensus/LeadershipTransfer.expire",
-            "io/raftkit/model/RaftConfig.<init>",
-            "io/raftkit/transport/netty/Handshake.expire");
+    /** The name of a consistency is parsed again, also by other processes. */
+    private static final Set<String> EXCEPTIONS = Set.of("io/raftkit/Consistency.boundedStaleness");
 
     @Test
     void noMessageShowsTheIsoForm() throws IOException {

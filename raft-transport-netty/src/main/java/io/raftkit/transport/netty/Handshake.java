@@ -7,6 +7,7 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.util.concurrent.Future;
 import io.raftkit.codec.MalformedMessageException;
 import io.raftkit.model.Bytes;
+import io.raftkit.phrases.Durations;
 import io.raftkit.transport.netty.wire.ConnectionErrorHandler;
 import io.raftkit.transport.netty.wire.FrameDecoder;
 import io.raftkit.transport.netty.wire.KeepAlive;
@@ -79,8 +80,8 @@ abstract class Handshake extends ChannelInboundHandlerAdapter {
     }
 
     private void expire(ChannelHandlerContext ctx) {
-        ctx.fireExceptionCaught(new ProtocolViolationException(
-                "the handshake was not complete after " + context.options().handshakeTimeout()));
+        ctx.fireExceptionCaught(new ProtocolViolationException("the handshake was not complete after "
+                + Durations.text(context.options().handshakeTimeout())));
     }
 
     private void cancelDeadline() {

@@ -176,7 +176,7 @@ class HandshakeTest extends OneAcceptor {
         channel.advanceTimeBy(1, TimeUnit.MILLISECONDS);
         channel.runScheduledPendingTasks();
         assertThat(channel.isOpen()).isFalse();
-        assertThat(warnings).singleElement().asString().contains("handshake was not complete after PT5S");
+        assertThat(warnings).singleElement().asString().contains("handshake was not complete after 5 s");
     }
 
     @Test
