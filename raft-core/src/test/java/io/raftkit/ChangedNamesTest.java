@@ -166,14 +166,19 @@ class ChangedNamesTest {
     }
 
     @Test
-    void aWrapperThatHidesTheNamesWorks() {
-        startAll(() -> new Hiding(named("a", "b", 0)));
+    void aWrapperThatHidesTheNamesIsToldWhatToExtend() {
+        startAll(() -> named("a", "b", 0));
         write(machine("n1", "b"), "y");
         cluster.get(cluster.node("n1").snapshot());
+
         restart("n1", new Hiding(named("a", "b", 0)));
+        assertStopped("n1", "must extend ForwardingStateMachine");
         restart("n2", new Hiding(named("a", "b", 0)));
+        assertStopped("n2", "must extend ForwardingStateMachine");
+
+        restart("n1", named("a", "b", 0));
+        restart("n2", named("a", "b", 0));
         IDS.forEach(id -> assertThat(read(machine(id, "b"))).isEqualTo("y"));
-        assertAllHave("x");
     }
 
     @Test

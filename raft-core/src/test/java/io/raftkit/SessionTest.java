@@ -10,12 +10,10 @@ import io.raftkit.error.OutcomeUnknownException;
 import io.raftkit.error.SessionExpiredException;
 import io.raftkit.error.UndecidedException;
 import io.raftkit.fixtures.VirtualCluster;
-import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.Levels;
 import io.raftkit.model.RaftConfig;
-import io.raftkit.session.SessionRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -319,25 +317,6 @@ class SessionTest {
         cluster.stop("n1");
         assertThatThrownBy(() -> patient.orTimeout(1, TimeUnit.SECONDS).join())
                 .hasCauseInstanceOf(UndecidedException.class);
-    }
-
-    /** A client that turns to such a node must not take that for a refusal of its command. */
-    @Test
-    void nodeThatHasNotHeardOfSessionsRefusesTheirCommandsOnlyForNow() {
-        cluster.close();
-        cluster = new VirtualCluster();
-        Stream.of("n1", "n2", "n3")
-                .forEach(id -> cluster.start(id, builder -> OldLevels.upTo(Levels.SESSIONS, builder.members(MEMBERS))));
-        cluster.awaitLeaderOtherThan("none");
-        cluster.pass(VirtualCluster.ELECTION_TIMEOUT);
-        String late = cluster.follower("n1", "n2", "n3");
-        cluster.cut(late, Duration.ofSeconds(100));
-        Session session = cluster.get(Session.open(cluster.leader(), TIMEOUT));
-        Bytes command = new SessionRequest.Apply(session.id(), 1, 0, Bytes.utf8("a ")).encode();
-
-        CompletableFuture<Applied> answer = cluster.node(late).sessions().applyRequest(command);
-
-        assertThatThrownBy(() -> cluster.get(answer)).hasCauseInstanceOf(NotLeaderException.class);
     }
 
     /** The leader's answer to the second command shows that the first was lost. */

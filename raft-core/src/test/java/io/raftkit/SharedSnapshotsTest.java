@@ -19,6 +19,7 @@ import io.raftkit.typed.SnapshotVersion;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -203,7 +204,9 @@ class SharedSnapshotsTest {
     void commandsThatNoMemberHasAppliedStayWithoutEffect() throws IOException {
         StateMachines lacking = StateMachines.of("a", new Text());
         write(lacking, "b", "too early");
-        lacking.apply(new ApplyContext(1, 1, 1), MachinePrefix.of("unknown").header());
+        byte[] nameless =
+                ByteBuffer.allocate(Long.BYTES + 1).putLong(MachinePrefix.MARK).array();
+        lacking.apply(new ApplyContext(1, 1, 1), Bytes.wrap(nameless));
         write(lacking, AbsentMachines.MISSED.name(), "reserved");
 
         StateMachines both = restored(StateMachines.of("a", new Text()).and("b", new Text(), 2), lacking);

@@ -18,7 +18,7 @@ import java.net.SocketAddress;
  */
 public record PlainText(boolean isAllowedEverywhere) implements ConnectionSecurity {
     private static final String ADVICE = "; configure a certificate by the option tls(..), or plainText() if every"
-            + " host of the network is trusted";
+            + " host of the network is trusted. On a command line, use --tls-cert and --tls-trust, or --plain-text";
 
     @Override
     public void requireAllowed(InetSocketAddress listening) {
