@@ -293,16 +293,22 @@ public final class EventReporter implements RiskSource {
     void diskFull() {
         availability.diskFull();
         LOG.error(
-                "{}: the disk of the log is full, or the log cannot create a file; the store logs the cause. Until"
+                "{}: {}; the store logs the cause. Until"
                         + " the log can grow, this node as a leader refuses commands, answers queries, and tries to"
                         + " hand over its leadership",
-                settings);
+                settings,
+                availability.isLogDeleted()
+                        ? "files of the log were deleted"
+                        : "the disk of the log is full, or the log cannot create a file");
         callListener(listener::diskFull);
     }
 
     void diskHasRoom() {
         availability.diskHasRoom();
-        LOG.info("{}: the disk of the log has space again", settings);
+        LOG.info(
+                "{}: {}",
+                settings,
+                availability.isLogDeleted() ? "the files of the log are back" : "the disk of the log has space again");
         callListener(listener::diskHasRoom);
     }
 

@@ -85,8 +85,11 @@ final class NodesOnDisk implements AutoCloseable {
     }
 
     void stop(String id) {
-        cluster.stop(id);
-        close(Objects.requireNonNull(machines.remove(id)));
+        try {
+            cluster.stop(id);
+        } finally {
+            close(Objects.requireNonNull(machines.remove(id)));
+        }
     }
 
     private static void close(StateMachine machine) {

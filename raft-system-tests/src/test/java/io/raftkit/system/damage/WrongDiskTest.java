@@ -4,6 +4,7 @@ import static io.raftkit.system.damage.NodesOnDisk.damage;
 import static io.raftkit.system.damage.NodesOnDisk.files;
 import static io.raftkit.system.damage.NodesOnDisk.tool;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.RaftHost;
 import io.raftkit.RaftNode;
@@ -28,6 +29,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,7 +44,7 @@ class WrongDiskTest {
     Path root;
 
     @Test
-    void aNodeReportsItsDeletedDirectoryAndStillGivesABackup() throws IOException {
+    void aNodeWithADeletedDirectoryAcknowledgesNoWriteAndStillGivesABackup() throws IOException {
         try (NodesOnDisk nodes = new NodesOnDisk(root, Kept.ON_HEAP, "n1")) {
             nodes.outgrowLog();
             nodes.snapshot("n1");
@@ -55,7 +57,7 @@ class WrongDiskTest {
 
             assertThat(damage(node)).singleElement().asString().contains("was deleted", "raftkit backup");
             for (int attempt = 0; attempt < 2; attempt++) {
-                nodes.write("b");
+                assertRefusesWrites(nodes.cluster, node);
                 try (SnapshotStream backup =
                         nodes.cluster.get(node.administration().backup())) {
                     assertThat(SnapshotArchive.save(backup, root.resolve("backup" + attempt), done -> {})
@@ -64,6 +66,57 @@ class WrongDiskTest {
                 }
                 nodes.cluster.pass(Duration.ofSeconds(70));
             }
+            assertReportsUnstoredWrite(() -> nodes.stop("n1"));
+        }
+    }
+
+    private static void assertReportsUnstoredWrite(Runnable close) {
+        assertThatThrownBy(close::run).hasMessageContaining("was deleted");
+    }
+
+    private static void assertRefusesWrites(VirtualCluster time, RaftNode node) {
+        CompletableFuture<?> first = node.propose(Bytes.utf8("b"));
+        time.pass(Duration.ofSeconds(30));
+        assertThat(first).isCompletedExceptionally();
+        assertThatThrownBy(() -> time.get(node.propose(Bytes.utf8("c")))).hasMessageContaining("files were deleted");
+        assertThat(node.health().reason())
+                .contains("files of its log were deleted")
+                .doesNotContain("space");
+    }
+
+    @Test
+    void aClusterWhoseDirectoriesAreAllDeletedAcknowledgesNoWriteAndStillGivesABackup() throws IOException {
+        try (NodesOnDisk nodes = new NodesOnDisk(root.resolve("all"), Kept.ON_HEAP, "n1", "n2", "n3")) {
+            RaftNode leader = nodes.cluster.leader();
+            FileTree.delete(root.resolve("all"));
+            nodes.cluster.pass(SECONDS);
+
+            assertRefusesWrites(nodes.cluster, leader);
+            nodes.cluster.pass(Duration.ofMinutes(10));
+
+            try (SnapshotStream backup =
+                    nodes.cluster.get(leader.administration().backup())) {
+                assertThat(SnapshotArchive.save(backup, root.resolve("backup"), done -> {})
+                                .index())
+                        .isEqualTo(leader.status().lastApplied());
+            }
+            List.of("n1", "n2", "n3").forEach(id -> assertReportsUnstoredWrite(() -> nodes.stop(id)));
+        }
+    }
+
+    @Test
+    void anIntactMajorityGoesOnWithoutALeaderWhoseDirectoryIsDeleted() throws IOException {
+        try (NodesOnDisk nodes = new NodesOnDisk(root, Kept.ON_HEAP, "n1", "n2", "n3")) {
+            NodeId deleted = nodes.cluster.leader().id();
+            FileTree.delete(root.resolve(deleted.value()));
+            nodes.cluster.pass(SECONDS);
+
+            nodes.write("b");
+            nodes.write("c");
+
+            assertThat(nodes.cluster.leader().id()).isNotEqualTo(deleted);
+            assertThat(nodes.read(nodes.cluster.leader().id().value())).isEqualTo("VALUEbc");
+            assertReportsUnstoredWrite(() -> nodes.stop(deleted.value()));
         }
     }
 
@@ -78,9 +131,11 @@ class WrongDiskTest {
                     .singleElement()
                     .asString()
                     .contains(segment.toString());
+            assertRefusesWrites(nodes.cluster, nodes.cluster.leader());
 
             Files.move(original, segment, StandardCopyOption.REPLACE_EXISTING);
             nodes.cluster.pass(SECONDS);
+            nodes.write("d");
             assertThat(damage(nodes.cluster.leader())).isEmpty();
         }
     }
@@ -155,7 +210,7 @@ class WrongDiskTest {
     }
 
     @Test
-    void anIdleHostReportsItsDeletedLogOnceAndStillGivesABackup() throws IOException {
+    void aHostReportsItsDeletedLogOnceAcknowledgesNoWriteAndStillGivesABackup() throws IOException {
         VirtualCluster time = new VirtualCluster();
         try (RaftHost host = hostWithSnapshot(time, "own")) {
             RaftNode node = host.node(GroupId.of("orders")).orElseThrow();
@@ -167,11 +222,13 @@ class WrongDiskTest {
                     .singleElement()
                     .asString()
                     .contains("was deleted");
+            assertRefusesWrites(time, node);
             try (SnapshotStream backup = time.get(node.administration().backup())) {
                 assertThat(SnapshotArchive.save(backup, root.resolve("backup"), done -> {})
                                 .index())
                         .isEqualTo(node.status().lastApplied());
             }
+            assertReportsUnstoredWrite(host::close);
         }
     }
 

@@ -2,6 +2,7 @@ package io.raftkit.storage.mapdb.segment;
 
 import io.raftkit.model.Risk;
 import io.raftkit.phrases.Phrase;
+import io.raftkit.spi.NoSpaceException;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.storage.mapdb.files.Ownership;
 import java.io.IOException;
@@ -22,8 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Notices that files of an open log were deleted or replaced. Writes to such files still succeed, but a restart loses
- * them. This is reported as a {@link Risk} and does not stop the server, because only the running server can still make
- * a backup.
+ * them. So the log takes no new entries, and reports a {@link Risk}. The server does not stop, because only the running
+ * server can still make a backup.
  *
  * <p>The first call of {@link #risks} starts a check each second on the disk loop, so a log that only a tool has opened
  * needs no timer. A host has one watch for all groups.
@@ -58,6 +59,14 @@ public final class DeletionWatch implements RiskSource {
         return risks;
     }
 
+    /** Refuses new entries while files are lost. Such writes wait as on a full disk, because the files may return. */
+    public void requireFiles() throws NoSpaceException {
+        List<Risk> found = risks;
+        if (!found.isEmpty()) {
+            throw new NoSpaceException(found.get(0).description());
+        }
+    }
+
     /** Reports a file only if two consecutive checks miss it, because a concurrent compaction may have deleted it. */
     private void check() {
         if (ownership.isClosed()) {
@@ -68,8 +77,8 @@ public final class DeletionWatch implements RiskSource {
             risks = List.of();
         } else if (lost.equals(lostBefore) && risks.isEmpty()) {
             String description = lost.toString() + Phrase.FILES_DELETED + ", so a restart loses the data"
-                    + " of this server. Keep it running, and run 'raftkit backup' now. If a majority is intact, then"
-                    + " restart it with empty directories; otherwise stop the clients first, and restore that backup";
+                    + " of this server, and it stores no new entries. Keep it running, and run 'raftkit backup' now."
+                    + " If a majority is intact, then restart it with empty directories; otherwise restore that backup";
             risks = List.of(new Risk(Risk.Kind.DAMAGE, description));
             LOG.error("{}", description);
         }
