@@ -17,6 +17,7 @@ import io.raftkit.runtime.health.HealthCheck;
 import io.raftkit.runtime.health.RiskCheck;
 import io.raftkit.runtime.membership.ClientAddresses;
 import io.raftkit.runtime.membership.ForeignClusterDetector;
+import io.raftkit.runtime.membership.InitGate;
 import io.raftkit.runtime.node.NodeLog;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
@@ -57,6 +58,8 @@ interface NodeComponent extends StartedNode {
     Peers peers();
 
     ForeignClusterDetector foreignClusters();
+
+    InitGate initGate();
 
     ClientAddresses clientAddresses();
 

@@ -74,6 +74,21 @@ public final class NodeMonitor {
                 && started.rollout().awaitsConfirmation(started.status().configuration());
     }
 
+    /** See {@code RaftNode.init}. */
+    public boolean init() {
+        NodeComponent started = started();
+        if (!lifecycle.isRunning()) {
+            throw lifecycle.stopped();
+        }
+        return started.initGate().init();
+    }
+
+    /** See {@code RaftNode.awaitsInit}. */
+    public boolean awaitsInit() {
+        NodeComponent started = node.get();
+        return started != null && lifecycle.isRunning() && started.initGate().awaitsOnlyInit();
+    }
+
     /** See {@code RaftNode.declaredVersion}. */
     public int declaredVersion() {
         NodeComponent started = node.get();

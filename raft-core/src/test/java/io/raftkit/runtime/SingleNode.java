@@ -7,6 +7,7 @@ import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.runtime.limits.NodeLimits;
+import io.raftkit.runtime.node.Bootstrap;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Outvoting;
 import java.time.Duration;
@@ -50,7 +51,7 @@ public final class SingleNode {
                 new Levels(Levels.NEWEST, 0),
                 Outvoting.BY_STATES,
                 NodeLimits.NONE,
-                false,
+                Bootstrap.AFTER_INIT,
                 false,
                 MemberPolicy.NONE,
                 Duration.ZERO);

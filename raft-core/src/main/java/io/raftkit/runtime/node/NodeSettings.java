@@ -28,8 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param levels the highest feature level and application version that this node supports
  * @param outvoting the evidence of divergence that a majority needs to mark this node's state as wrong
  * @param limits its part of the limits of its host
- * @param neverBootstraps whether the node, if its stores are empty, waits for an existing cluster instead of
- *     bootstrapping one
+ * @param bootstrap when the node, if its stores are empty, may begin a new cluster
  * @param holdsVersion whether a new version of the application becomes active only after an operator has confirmed it
  * @param memberPolicy how it replaces and removes silent members while it leads
  * @param checkpointTimeout how long a clean stop may take to save the state; zero for no checkpoints
@@ -47,7 +46,7 @@ public record NodeSettings(
         Levels levels,
         Outvoting outvoting,
         NodeLimits limits,
-        boolean neverBootstraps,
+        Bootstrap bootstrap,
         boolean holdsVersion,
         MemberPolicy memberPolicy,
         Duration checkpointTimeout) {
@@ -80,7 +79,7 @@ public record NodeSettings(
                 levels,
                 outvoting,
                 limits,
-                neverBootstraps,
+                bootstrap,
                 holdsVersion,
                 memberPolicy,
                 checkpointTimeout);
@@ -101,10 +100,15 @@ public record NodeSettings(
                 levels,
                 outvoting,
                 ofHost,
-                neverBootstraps,
+                bootstrap,
                 holdsVersion,
                 memberPolicy,
                 checkpointTimeout);
+    }
+
+    /** Whether the node, if its stores are empty, waits for an existing cluster instead of bootstrapping one. */
+    public boolean neverBootstraps() {
+        return bootstrap == Bootstrap.NEVER;
     }
 
     /** The id and address of this node. */

@@ -1,0 +1,62 @@
+package io.raftkit.damage;
+
+import io.raftkit.model.Bytes;
+import io.raftkit.spi.DurableFiles;
+import io.raftkit.spi.LogStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * The empty file by which {@code raftkit init --data DIR} lets a new cluster begin. It needs neither a port nor the
+ * directory's lock, so it works whether the node runs or not. The node deletes it once it belongs to a cluster.
+ *
+ * @param directory the node's data directory
+ */
+public record InitFile(Path directory) {
+    /** Hidden, so that a new data directory with this file still counts as empty. */
+    public static final String NAME = ".init";
+
+    /** A log store that may have a directory for the file. */
+    public interface Source {
+        Optional<InitFile> initFile();
+    }
+
+    public InitFile {
+        directory = directory.toAbsolutePath();
+    }
+
+    /** The file of the node with this log; empty if the store has no directory. */
+    public static Optional<InitFile> of(LogStore log) {
+        return log instanceof Source source ? source.initFile() : Optional.empty();
+    }
+
+    /** The file for a log in {@code log}. As for all commands, the data directory of {@code DIR/log} is {@code DIR}. */
+    public static InitFile forLogIn(Path log) {
+        Path parent = log.toAbsolutePath().getParent();
+        return new InitFile(parent != null && log.endsWith("log") ? parent : log);
+    }
+
+    public boolean exists() {
+        return Files.exists(directory.resolve(NAME));
+    }
+
+    /** Creates the file, and the directory if it is missing. */
+    public void create() throws IOException {
+        DurableFiles.createDirectories(directory);
+        DurableFiles.write(directory.resolve(NAME), Bytes.EMPTY);
+    }
+
+    public void delete() throws IOException {
+        if (exists()) {
+            DurableFiles.delete(directory.resolve(NAME));
+        }
+    }
+
+    /** The command that creates the file, as a shell takes it. */
+    public String command() {
+        String path = directory.toString();
+        return "raftkit init --data " + (path.contains(" ") ? '"' + path + '"' : path);
+    }
+}
