@@ -141,7 +141,7 @@ class ChangingMembersIT {
         ClientOptions options = ClientOptions.DEFAULTS.requestTimeout(Duration.ofSeconds(3));
         try (RaftClient client = RaftClient.connect(options, List.of(server("n1").address, server("n2").address))) {
             Session session = get(Session.open(client));
-            CompletableFuture<List<Published>> events = client.events(Long.MAX_VALUE / 2);
+            CompletableFuture<List<Published>> events = client.machine("silent").events(0);
             close();
             try (Survivor survivor =
                     Survivor.open(GroupId.DEFAULT, NodeId.of("n2"), server("n2").log, server("n2").snapshots)) {

@@ -148,12 +148,12 @@ class ClientPortIT {
             assertThat(text(other)).isEmpty(); // connects first, because the server closes silent connections
             greedy.greet(new Hello(NodeId.of("n1"), ClusterId.NONE, READ, ClientHandshake.GROUPS_REVISION));
             for (int i = 1; i <= EventRequestQuota.SLOTS + 1; i++) {
-                greedy.sendRequest(new Frame(Kind.EVENTS, i, 1_000_000, "", Bytes.EMPTY));
+                greedy.sendRequest(new Frame(Kind.EVENTS, i, 0, "", Bytes.EMPTY));
             }
             assertThat(greedy.receiveReply().text()).contains("for this client"); // now it has all slots
             CompletableFuture<List<Published>> events = other.events(0);
             assertThat(greedy.receiveReply().text()).contains("evicted for another client");
-            greedy.sendRequest(new Frame(Kind.EVENTS, 0, 1_000_000, "", Bytes.EMPTY));
+            greedy.sendRequest(new Frame(Kind.EVENTS, 0, 0, "", Bytes.EMPTY));
             assertThat(greedy.receiveReply().text()).contains("for this client");
             write(other, "a");
             assertThat(get(events).get(0).events()).containsExactly(Bytes.utf8("a"));

@@ -133,6 +133,14 @@ class RaftClientIT {
     }
 
     @Test
+    void aCursorBeyondTheLogIsRefused() {
+        long last = get(client.read(Bytes.EMPTY, Consistency.LINEARIZABLE)).index();
+        assertThatThrownBy(() -> get(client.events(last + 1_000)))
+                .isInstanceOf(EventsDroppedException.class)
+                .hasMessageContaining("is of another cluster");
+    }
+
+    @Test
     void eventsAreFollowedElsewhereWhenTheirServerHasLostTheOthers() {
         try (RaftClient other = RaftClient.connect(ClientOptions.DEFAULTS, List.of(cluster.server("n2")))) {
             Session session = get(Session.open(other));
@@ -238,7 +246,7 @@ class RaftClientIT {
     @Test
     void aClosedClientAnswersAllThatWait() {
         Session session = get(Session.open(client));
-        CompletableFuture<List<Published>> events = client.events(session.lastIndex() + 1_000_000);
+        CompletableFuture<List<Published>> events = client.machine("silent").events(0);
         cluster.stop("n1");
         cluster.stop("n2");
         CompletableFuture<Bytes> command = session.propose(Bytes.utf8("undecided"));

@@ -152,10 +152,10 @@ class SharedThreadsIT {
         options = PATIENT.ownCallbackThread(hasOwnThread);
         List<RaftClient> others = connectToEachLoop();
         RaftClient client = connect();
-        CompletableFuture<?> own = client.events(1_000);
+        CompletableFuture<?> own = client.machine("silent").events(0);
         CompletableFuture<Void> callback = client.events(0).thenRun(() -> {
             for (RaftClient other : others) {
-                CompletableFuture<?> pending = other.events(1_000);
+                CompletableFuture<?> pending = other.machine("silent").events(0);
                 assertThat(text(other)).isEqualTo("a");
                 other.close();
                 assertThat(pending).isCompletedExceptionally();

@@ -56,8 +56,8 @@ class TokenRotationIT {
                 RaftClient stale = RaftClient.connect(ClientOptions.DEFAULTS.token(OLD), cluster.servers())) {
             Session session = get(Session.open(rotated));
             assertThat(text(stale)).isEmpty();
-            CompletableFuture<List<Published>> kept = rotated.events(Long.MAX_VALUE / 2);
-            CompletableFuture<List<Published>> revoked = stale.events(Long.MAX_VALUE / 2);
+            CompletableFuture<List<Published>> kept = rotated.machine("silent").events(0);
+            CompletableFuture<List<Published>> revoked = stale.machine("silent").events(0);
             accepted.set(toWrite(OLD, NEW));
             shown.set(NEW);
             get(session.propose(Bytes.utf8("a")));

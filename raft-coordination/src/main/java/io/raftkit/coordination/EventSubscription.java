@@ -60,8 +60,8 @@ final class EventSubscription {
             if (failure == null) {
                 published.forEach(each -> each.events().forEach(news -> take(event, news)));
                 follow(published.get(published.size() - 1).index());
-            } else if (Causes.of(failure) instanceof EventsDroppedException) {
-                read(Consistency.atLeast(index));
+            } else if (Causes.of(failure) instanceof EventsDroppedException dropped) {
+                read(Consistency.atLeast(Math.min(index, dropped.keptAfter())));
             } else if (Causes.of(failure) instanceof ResultTooLongException tooLong) {
                 read(Consistency.atLeast(tooLong.index()));
             } else {

@@ -132,7 +132,11 @@ public final class ClientRequests {
 
     /** See {@code SessionLink.eventsOfAll}. */
     public CompletableFuture<List<Published>> events(long index) {
-        return submit(started -> serving(started).events().after(index));
+        return submit(started -> {
+            CompletableFuture<List<Published>> next = serving(started).events().after(index);
+            new CursorCheck(started, index, next, settings.config().heartbeatInterval()).run();
+            return next;
+        });
     }
 
     /** See {@code Administration.changeMembership}; without {@code mayForward}, only at the leader. */
