@@ -1,5 +1,6 @@
 package io.raftkit.runtime.startup;
 
+import io.raftkit.damage.InitFile;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.HardState;
 import io.raftkit.model.Incarnation;
@@ -14,6 +15,7 @@ import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.Verifiable;
 import io.raftkit.spi.Verifier;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Handles {@link LogMark}s for a node: refuses a moved or incomplete log, and stores an inherited incarnation along
  * with each vote.
  */
-public final class MarkedLog implements LogStore, RiskSource, Verifiable {
+public final class MarkedLog implements LogStore, RiskSource, Verifiable, InitFile.Source {
     /** Examines a log after it is opened, and before anything is written. */
     @FunctionalInterface
     public interface Check {
@@ -97,6 +99,11 @@ public final class MarkedLog implements LogStore, RiskSource, Verifiable {
     @Override
     public boolean isDurable() {
         return store.isDurable();
+    }
+
+    @Override
+    public Optional<InitFile> initFile() {
+        return check instanceof LogBinding bound ? Optional.of(new InitFile(bound.directory())) : InitFile.of(store);
     }
 
     @Override
