@@ -31,6 +31,7 @@ import java.util.stream.Stream;
  *   identity                   the owner of the log
  *   00000000000000000001.seg   segments, numbered without a gap
  *   damaged-*                  directories with damaged logs that were set aside
+ *   note-*, disputed-*         the node's, if its snapshot store is a custom one
  *   setting-aside              the owner of a log that is being set aside
  *   *.tmp                      unfinished files and spare segments; ignored after a crash
  * </pre>
@@ -173,11 +174,12 @@ public record StoreDirectory(Path path) {
         }
     }
 
-    /** Names of all files, except the {@code damaged-*} directories and the file system's {@code lost+found}. */
+    /** Names of all files, except {@code lost+found} and those that outlast a log: {@code damaged-*} and the node's. */
     public List<String> names() throws IOException {
         try (Stream<Path> files = Files.list(path)) {
             return files.map(file -> file.getFileName().toString())
                     .filter(name -> !name.equals("lost+found") && !name.startsWith(ASIDE))
+                    .filter(name -> !name.startsWith("note-") && !name.startsWith("disputed-"))
                     .sorted()
                     .toList();
         }
