@@ -10,7 +10,6 @@ import io.raftkit.model.Incarnation;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.model.Member;
-import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.SnapshotMetadata;
 import io.raftkit.runtime.session.StatePosition;
 import io.raftkit.runtime.state.ApplicationState;
@@ -32,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * --until} does this for a data directory.
  *
  * <p>Call {@link #from} or {@link #after} unless the entries begin at index 1, then {@link #append} for each entry to
- * keep, and last {@link #beginNewCluster}. If a step fails, delete the files of the stores.
+ * keep, and last {@link #beginNewCluster}. If a step fails, no node starts on the stores: delete their files.
  */
 public final class Rewind implements AutoCloseable {
     private static final int BATCH_BYTES = 1 << 20;
@@ -55,12 +54,7 @@ public final class Rewind implements AutoCloseable {
         this.snapshots = snapshots;
         this.offline = new OfflineLog(log);
         try {
-            RecoveredLog created = offline.recover(group, self.id(), 0);
-            snapshots.claim(group, self.id());
-            if (!created.isEmpty() || snapshots.latest().isPresent()) {
-                throw new StorageException(self.id() + " has data already: recover into empty stores");
-            }
-            incarnation = created.incarnation();
+            incarnation = offline.beginRestore(group, self.id(), snapshots).incarnation();
         } catch (IOException | RuntimeException e) {
             close();
             throw e;
@@ -105,7 +99,6 @@ public final class Rewind implements AutoCloseable {
         last = position.lastIncluded();
         timestamp = position.timestamp();
         configuration = position.configuration();
-        flush();
         offline.await(log.reset(last));
     }
 
@@ -127,8 +120,9 @@ public final class Rewind implements AutoCloseable {
     }
 
     private void flush() {
-        offline.await(
-                log.write(new LogWrite(new HardState(last.term(), null), LogWrite.NO_TRUNCATION, List.copyOf(batch))));
+        if (!batch.isEmpty()) {
+            offline.await(log.write(LogWrite.append(List.copyOf(batch))));
+        }
         batch.clear();
         batchBytes = 0;
     }
@@ -150,6 +144,7 @@ public final class Rewind implements AutoCloseable {
         LogId id = new LogId(Math.max(formerTerm, last.term()) + 1, last.index() + 1);
         append(LogEntry.of(id, EntryType.CONFIGURATION, Math.max(formerTimestamp, timestamp) + 1, alone.encode()));
         flush();
+        offline.write(new HardState(last.term(), null));
         return alone;
     }
 

@@ -63,7 +63,7 @@ final class StoreMove {
         }
 
         void write(HardState state) {
-            offline.await(store.write(new LogWrite(state, LogWrite.NO_TRUNCATION, List.of())));
+            offline.write(state);
         }
 
         List<LogEntry> read(long after, long upTo) {

@@ -32,6 +32,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -128,13 +129,18 @@ public final class Backups {
      * @throws IOException if the backup is corrupt, or the directory contains data or cannot be written
      */
     public static Snapshot restore(Path file, Path directory, Endpoint self, Progress progress) throws IOException {
+        GroupId group;
         try {
-            // Mark the import as unfinished first, so that no server starts here if the backup cannot be read.
-            ServerDirectory.openForImport(directory).close();
-        } catch (BadInputException e) {
-            throw new IOException(e.getMessage(), e);
+            group = groupOf(file);
+        } catch (IOException unreadable) {
+            try {
+                ServerDirectory.markFailedRestore(directory, Restore.as(GroupId.DEFAULT, self));
+            } catch (BadInputException | StorageException e) {
+                throw new IOException(e.getMessage(), e);
+            }
+            throw unreadable;
         }
-        return restore(file, directory, groupOf(file), self, progress);
+        return restore(file, directory, group, self, progress);
     }
 
     /**
@@ -168,7 +174,7 @@ public final class Backups {
 
     static Snapshot restore(Path file, StoreSpec stores, Restore server, Progress progress) throws IOException {
         try (ServerDirectory data = stores.openForImport();
-                SnapshotStream backup = open(file)) {
+                SnapshotStream backup = openOrMarkFailed(file, stores, data, server)) {
             long total = backup.snapshot().sizeBytes();
             Snapshot first = server.into(
                     ServedNode.log(stores, data, false),
@@ -214,6 +220,16 @@ public final class Backups {
         source.files().forEach((group, file) -> backups.put(group, () -> open(file)));
         source.warning().ifPresent(LOG::warn);
         return backups;
+    }
+
+    private static SnapshotStream openOrMarkFailed(
+            Path file, StoreSpec stores, @Nullable ServerDirectory data, Restore server) throws IOException {
+        try {
+            return open(file);
+        } catch (IOException e) {
+            server.markFailed(ServedNode.log(stores, data, false), ServedNode.snapshots(stores, data));
+            throw e;
+        }
     }
 
     private static SnapshotStream open(Path file) throws IOException {

@@ -64,10 +64,15 @@ final class FirstServer {
     int restore(Path file) throws IOException {
         List<Endpoint> all = firstMembers();
         Endpoint self = among(GroupId.DEFAULT, all).self(); // checks the options before anything is written
-        // Marks the directory as an unfinished import first, so that no server starts in it if the file cannot be read.
-        ServerDirectory.openForImport(data).close();
-        Snapshot backup = SnapshotArchive.describe(file);
-        GroupId name = group == null ? Backups.groupOf(file) : group;
+        Snapshot backup;
+        GroupId name;
+        try {
+            backup = SnapshotArchive.describe(file);
+            name = group == null ? Backups.groupOf(file) : group;
+        } catch (IOException e) {
+            ServerDirectory.markFailedRestore(data, among(Objects.requireNonNullElse(group, GroupId.DEFAULT), all));
+            throw e;
+        }
         Snapshot first = SnapshotWork.withProgress(
                 backup,
                 progress -> Backups.restore(file, data, among(name, all), (done, total) -> progress.accept(done)));

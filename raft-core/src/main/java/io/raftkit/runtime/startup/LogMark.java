@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  * replaces atomically and in order with its entries. See ADR 0053, and
  * {@code docs/internals/FORMATS.md}.
  *
- * <p>The marks that make a log unusable have term 0. Releases that know no marks refuse such a log too, because its
- * entries have higher terms.
+ * <p>The marks that make a log unusable have term 0.
  */
 public sealed interface LogMark {
     /** A mark as a vote: {@code _rk}, a letter for its kind, a UUID in Base64, and the fields of that kind. */
@@ -27,6 +26,9 @@ public sealed interface LogMark {
 
     int UUID_LENGTH = 22;
     int MAX_VOTE_LENGTH = 38;
+
+    /** The log is the target of an unfinished restore or rewind. No move has this id. */
+    Copying RESTORING = new Copying(new UUID(0, 0), null);
 
     /** The term and vote to store. */
     HardState encode();
@@ -80,12 +82,16 @@ public sealed interface LogMark {
         };
     }
 
-    /** Throws {@link StorageException} if the stored vote marks the log as moved, or as an incomplete copy. */
+    /** Throws {@link StorageException} if the stored vote marks the log as moved or incomplete. */
     static void requireInUse(HardState stored, NodeId self) {
         LogMark mark = of(stored);
         if (mark instanceof Moved) {
             throw new StorageException(self + ": this log was moved to another store, and is out of date: use that"
                     + " store, or move the log back with Stores.moveTo. If the move was interrupted, repeat it");
+        }
+        if (RESTORING.equals(mark)) {
+            throw new StorageException(self + ": this log is incomplete, because a restore has failed: repeat the"
+                    + " restore with an intact file, or delete the stores");
         }
         if (mark instanceof Copying) {
             throw new StorageException(self + ": this log is the target of a move that was interrupted: repeat"
@@ -100,6 +106,7 @@ public sealed interface LogMark {
     static RecoveredLog usable(RecoveredLog stored, NodeId self) {
         requireInUse(stored.hardState(), self);
         if (of(stored) instanceof Inherited own) {
+            requireInUse(own.state(), self);
             return new RecoveredLog(
                     own.incarnation(),
                     null,

@@ -37,6 +37,7 @@ public final class MarkedLog implements LogStore, RiskSource, Verifiable, InitFi
 
     private final LogStore store;
     private final Check check;
+    private final boolean isForRestore;
 
     /**
      * The incarnation that is stored with each vote ({@link LogMark.Inherited}); null if the node uses the one that its
@@ -45,8 +46,18 @@ public final class MarkedLog implements LogStore, RiskSource, Verifiable, InitFi
     private volatile @Nullable Incarnation inherited;
 
     public MarkedLog(LogStore store, Check check) {
+        this(store, check, false);
+    }
+
+    private MarkedLog(LogStore store, Check check, boolean isForRestore) {
         this.store = store;
         this.check = check;
+        this.isForRestore = isForRestore;
+    }
+
+    /** The same log for a restore, which may repeat one that has failed. */
+    public static LogStore forRestore(LogStore log) {
+        return log instanceof MarkedLog marked ? new MarkedLog(marked.store, marked.check, true) : log;
     }
 
     /** Wraps a store, unless it is wrapped already. */
@@ -57,7 +68,8 @@ public final class MarkedLog implements LogStore, RiskSource, Verifiable, InitFi
     @Override
     public RecoveredLog recover(Context context) {
         RecoveredLog stored = store.recover(context);
-        RecoveredLog log = LogMark.usable(stored, context.self());
+        boolean isRepeated = isForRestore && stored.hardState().equals(LogMark.RESTORING.encode());
+        RecoveredLog log = isRepeated ? stored : LogMark.usable(stored, context.self());
         Incarnation incarnation = check.incarnationFor(log);
         inherited = incarnation.equals(stored.incarnation()) ? null : incarnation;
         if (incarnation.equals(log.incarnation())) {

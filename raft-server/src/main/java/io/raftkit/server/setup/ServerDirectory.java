@@ -2,10 +2,12 @@ package io.raftkit.server.setup;
 
 import io.raftkit.damage.FileTree;
 import io.raftkit.error.StorageException;
+import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Risk;
+import io.raftkit.recovery.Restore;
 import io.raftkit.runtime.startup.LogBinding;
 import io.raftkit.runtime.startup.LogMark;
 import io.raftkit.spi.DirectoryLock;
@@ -14,6 +16,7 @@ import io.raftkit.spi.PrivateFiles;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.storage.mapdb.LogInspection;
 import io.raftkit.storage.mapdb.LogReport;
+import io.raftkit.storage.mapdb.MapDbLogStore;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -130,12 +133,7 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
         ServerDirectory directory = open(path, UNFINISHED, name -> allowsForeignFiles && !used.contains(name));
         try {
             directory.protectOwnStores(replaced);
-            DurableFiles.delete(directory.binding().file());
-            for (String name : used) {
-                for (Path file : contentOf(path.resolve(name))) {
-                    delete(file);
-                }
-            }
+            FailedImport.delete(directory, used);
             return directory;
         } catch (IOException e) {
             directory.close();
@@ -158,6 +156,13 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
                 throw new IOException(path.resolve(name)
                         + " has the application's own store, which the import would delete: name another directory");
             }
+        }
+    }
+
+    /** Leaves a new directory as a failed restore does, for a backup that cannot be opened. */
+    public static void markFailedRestore(Path path, Restore server) throws IOException {
+        try (ServerDirectory directory = openForImport(path)) {
+            server.markFailed(MapDbLogStore.open(directory.log()), new MemorySnapshotStore());
         }
     }
 
@@ -390,7 +395,7 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
     }
 
     /** The entries of a store's directory, without those that {@link #isForeign} ignores, such as hidden files. */
-    private static List<Path> contentOf(Path store) throws IOException {
+    static List<Path> contentOf(Path store) throws IOException {
         return Files.isDirectory(store)
                 ? names(store).stream()
                         .filter(ServerDirectory::isForeign)
