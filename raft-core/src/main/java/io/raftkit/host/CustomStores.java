@@ -12,12 +12,11 @@ import io.raftkit.runtime.startup.MarkedLog;
 import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.LogStore;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tracks which replica owns each application-supplied store. The host cannot delete a log outside its directory, so it
@@ -25,8 +24,6 @@ import org.slf4j.LoggerFactory;
  * closed.
  */
 final class CustomStores {
-    private static final Logger LOG = LoggerFactory.getLogger(CustomStores.class);
-
     private final HostSettings settings;
     private final @Nullable HostDirectory directory;
     private final Map<GroupId, Runnable> deletions = new ConcurrentHashMap<>();
@@ -111,18 +108,27 @@ final class CustomStores {
             if (directory == null) {
                 removed.put(group, log);
             } else if (!directory.containsLog(group, replica)) {
-                try {
-                    DurableFiles.write(directory.removedLog(group), Bytes.utf8(log + "\n"));
-                } catch (IOException e) { // a removal must work on a full disk
-                    LOG.warn(
-                            "{} cannot record the removal of group {}: delete the group's stores. Otherwise a new"
-                                    + " replica of the group may start with the old data",
-                            settings,
-                            group,
-                            e);
-                }
+                recordRemoval(group, log, directory.binding(group, replica), directory.removedLog(group));
             }
         });
+    }
+
+    /** A removal must work on a full disk, where only renaming the binding file, which has the same text, succeeds. */
+    private void recordRemoval(GroupId group, String log, LogBinding binding, Path record) {
+        try {
+            DurableFiles.write(record, Bytes.utf8(log + "\n"));
+        } catch (IOException unwritable) {
+            try {
+                DurableFiles.rename(binding.file(), record);
+            } catch (IOException e) {
+                e.addSuppressed(unwritable);
+                throw new StorageException(
+                        settings + " has stopped its replica of group " + group + ", but keeps it, because it cannot"
+                                + " write " + record + ": " + e + ". Without that file, a new replica could start"
+                                + " with the old data. Correct the cause, and remove the replica again",
+                        e);
+            }
+        }
     }
 
     /** Lets the application delete the data of a replica that is removed. */

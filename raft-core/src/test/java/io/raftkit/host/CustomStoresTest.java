@@ -123,6 +123,43 @@ class CustomStoresTest {
     }
 
     @Test
+    void removalIsRecordedAlthoughNoFileCanBeWritten() throws IOException {
+        RaftHost host = start("n1", true);
+        createWithData();
+        Files.createDirectories(root.resolve("n1/groups/a.removed.tmp/obstacle"));
+
+        host.remove(A);
+
+        assertThatThrownBy(() -> hosts.create("a", "n1")).hasMessageContaining("has removed");
+    }
+
+    @Test
+    void replicaStaysIfItsRemovalCannotBeRecorded() throws IOException {
+        RaftHost host = start("n1", true);
+        createWithData();
+        Files.createDirectories(root.resolve("n1/groups/a.removed/obstacle"));
+
+        assertThatThrownBy(() -> host.remove(A)).hasMessageContaining("remove the replica again");
+        assertThat(host.stored()).hasSize(1);
+    }
+
+    @Test
+    void replicaDoesNotStartUnlessItsDirectoryNamesItsLog() throws IOException {
+        start("n1", true);
+        createWithData();
+        hosts.host("n1").close();
+        try (Stream<Path> files = Files.walk(root.resolve("n1"))) {
+            Path binding = files.filter(file -> file.endsWith(".log-incarnation"))
+                    .findFirst()
+                    .orElseThrow();
+            Files.delete(binding);
+            Files.createDirectories(binding.resolveSibling(".log-incarnation.tmp/obstacle"));
+        }
+
+        assertThat(start("n1", true).startFailure(A).orElseThrow()).hasMessageContaining("ties the directory");
+    }
+
+    @Test
     void hostWithoutADirectoryRefusesItToo() {
         hosts.start("n1", group -> group.stateMachine(new Text()).log(log("n1")));
         createWithData();

@@ -114,7 +114,11 @@ public record LogBinding(Path directory, boolean isOfDefaultLog) implements Mark
         }
     }
 
-    /** Writes the binding file. A failure is only logged, so that a full disk does not prevent the start. */
+    /**
+     * Writes the binding file, unless it is up to date. So a full disk can prevent only the first start with a log.
+     *
+     * @throws StorageException if the file does not name the log, and cannot be written
+     */
     public void record(Incarnation incarnation) {
         String text = incarnation + (isOfDefaultLog ? DEFAULT : "");
         if (read(file()).equals(Optional.of(text))) {
@@ -124,10 +128,13 @@ public record LogBinding(Path directory, boolean isOfDefaultLog) implements Mark
             DurableFiles.createDirectories(directory);
             DurableFiles.write(file(), Bytes.utf8(text + "\n"));
         } catch (IOException e) {
-            LOG.warn(
-                    "cannot write {}, which ties the directory to its log. The node starts anyway: {}",
-                    file(),
-                    e.toString());
+            if (!recorded().equals(Optional.of(incarnation.toString()))) {
+                throw new StorageException(
+                        "cannot write " + file() + ", which ties the directory to its log: " + e
+                                + ". Free disk space or correct the permissions, and start again",
+                        e);
+            }
+            LOG.warn("cannot record the kind of the log in {}: {}", file(), e.toString());
         }
     }
 
