@@ -41,6 +41,11 @@ public abstract class DamageRecord implements Verifier {
         this.directory = directory;
     }
 
+    /** The directory of the store. */
+    public final Path directory() {
+        return directory;
+    }
+
     /** Records corruption, unless some is already recorded. Returns whether this is the first report. */
     public final boolean report(String description) {
         boolean isFirst = damage.compareAndSet(null, description);

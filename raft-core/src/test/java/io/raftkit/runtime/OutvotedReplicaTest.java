@@ -431,7 +431,8 @@ class OutvotedReplicaTest {
     }
 
     @Test
-    void acceptingAllMembersEndsTheReportAndTheDecision() throws IOException {
+    void acceptingAllMembersEndsAnUnprovenReportAndTheDecision() throws IOException {
+        assumeTrue(isOnDisk, "states on the heap are proven to differ");
         spoil("n3");
 
         IDS.forEach(id -> cluster.get(cluster.node(id).acceptState()));

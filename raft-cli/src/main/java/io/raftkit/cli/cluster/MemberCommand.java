@@ -160,7 +160,7 @@ public final class MemberCommand {
     int accept(
             @Mixin Cluster in,
             @Parameters(paramLabel = "ID", arity = "0..1", description = "The id of the member.") @Nullable String id,
-            @Option(names = "--all", description = "Accept the states of all members, to end a false alarm.")
+            @Option(names = "--all", description = "Accept all states, to end an alarm that has no proof.")
                     boolean isForAll)
             throws IOException {
         if (isForAll == (id != null)) {
@@ -170,14 +170,14 @@ public final class MemberCommand {
         try (ClusterAccess cluster = in.connect()) {
             if (named == null) {
                 acceptAll(cluster);
-                acceptAll(cluster); // an outvoted member keeps reporting until the others are accepted after it
             } else {
                 cluster.acceptState(named);
             }
         }
         in.done(
                 isForAll
-                        ? "the states of all members count as right, and their reports have ended without a comparison"
+                        ? "the states of all members count as right. A member whose state is proven to differ keeps"
+                                + " reporting that until the states are equal: see 'raftkit status'"
                         : "the state of node " + id + " counts as right: now rebuild any member whose data differs");
         return 0;
     }

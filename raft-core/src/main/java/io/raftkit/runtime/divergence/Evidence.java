@@ -54,6 +54,22 @@ record Evidence(NodeId self, Configuration members, Map<NodeId, HashReport> repo
         return some.stream().filter(reports::containsKey).anyMatch(id -> !own().matches(hashOf(id)));
     }
 
+    /** Whether this node's hash differs in the given way from that of any member. */
+    boolean differsFromAny(BiPredicate<StateHash, StateHash> differs) {
+        return reports.keySet().stream().anyMatch(id -> differs.test(own(), hashOf(id)));
+    }
+
+    /** Whether a member that runs this node's application version has another declared state. */
+    boolean differsExactlyWithinVersion() {
+        return reports.keySet().stream()
+                .anyMatch(id ->
+                        reportOf(id).version() == reportOf(self).version() && own().differsExactlyFrom(hashOf(id)));
+    }
+
+    boolean hasAllVoters() {
+        return reports.keySet().containsAll(members.voters());
+    }
+
     /** Like {@link #againstDeclaredState(int, Predicate)}, for this node's own application version. */
     List<NodeId> againstDeclaredState(Predicate<NodeId> counts) {
         return againstDeclaredState(reportOf(self).version(), counts);

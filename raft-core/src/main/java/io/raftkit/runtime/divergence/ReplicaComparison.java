@@ -73,6 +73,7 @@ public final class ReplicaComparison {
     private final Lifecycle lifecycle;
     private final EventLoop apply;
     private final LeaderComparison asLeader;
+    private final Reminders reminders;
     private final long roundNanos;
     private final AtomicInteger waiting = new AtomicInteger();
     private final AtomicBoolean isRoundWaiting = new AtomicBoolean();
@@ -119,6 +120,7 @@ public final class ReplicaComparison {
         this.lifecycle = lifecycle;
         this.apply = loops.apply();
         this.asLeader = new LeaderComparison(settings, checksums, new Host());
+        this.reminders = new Reminders(settings.self(), peers);
         this.roundNanos = settings.config().heartbeatInterval().toNanos() * HEARTBEATS_PER_ROUND;
         this.roundAt = loops.raft().nanoTime();
     }
@@ -178,7 +180,8 @@ public final class ReplicaComparison {
      */
     public void onRequest(NodeId from, RequestChecksums request) {
         offer(() -> {
-            ReplicaDifference told = request.difference();
+            ReplicaDifference recalled = reminders.onRequest(from, request);
+            ReplicaDifference told = recalled != null && condition.mayHaveForgotten() ? recalled : request.difference();
             if (told != null && takesPart() && told.node().equals(settings.self()) && suspicion.begin(told)) {
                 reporter.replicasDiffer(List.of(told));
             }
@@ -215,7 +218,10 @@ public final class ReplicaComparison {
     public void onResponse(NodeId from, ChecksumsResponse response) {
         HashReport report = HashReport.in(response);
         if (report != null) {
-            offer(() -> survey.onReport(from, report));
+            offer(() -> {
+                reminders.onResponse(from, response);
+                survey.onReport(from, report);
+            });
         } else if (InitialStateComparison.isAnswer(response)) {
             offer(() -> {
                 suspicion.onFirstState(from, StateDigest.decode(response.checksums()));
@@ -225,6 +231,7 @@ public final class ReplicaComparison {
             });
         } else if (response.runs() <= MAX_RUNS) {
             offer(() -> {
+                reminders.onResponse(from, response);
                 suspicion.onChecksum(from, response, asLeader.checksum(response, 0));
                 asLeader.onResponse(from, response);
             });

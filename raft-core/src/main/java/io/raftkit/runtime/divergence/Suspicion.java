@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p>Once an operator has accepted its state, no member counts against this node, until the states are equal or all
- * other members have been rebuilt or accepted too.
+ * other members have been rebuilt or accepted too. No acceptance ends the report of a proven difference.
  */
 @NodeScope
 final class Suspicion {
@@ -72,6 +72,10 @@ final class Suspicion {
 
     private @Nullable DivergenceVote vote;
     private String evidence = "";
+
+    /** Whether the last survey has left the difference proven; null if none has ended since it was recorded. */
+    private @Nullable Boolean isProven;
+
     private int steps;
     private int idleSteps;
 
@@ -109,6 +113,7 @@ final class Suspicion {
         }
         vote = null;
         evidence = "";
+        isProven = null;
         steps = 0;
         idleSteps = 0;
         beganWithLess.clear();
@@ -150,7 +155,7 @@ final class Suspicion {
         if (!isOpen() || isPaused()) {
             return;
         }
-        if (isAccepted() && survey.areAllReplacedSince(condition.acceptedAt())) {
+        if (isAccepted() && !isProven(open) && survey.areAllReplacedSince(condition.acceptedAt())) {
             endAcceptance(open);
             return;
         }
@@ -160,9 +165,8 @@ final class Suspicion {
         if (open == null) {
             return;
         }
-        if (++steps % MAX_IDLE_STEPS == 0) {
-            condition.retrySaving();
-        }
+        steps++;
+        condition.retrySaving();
         if (peers.features() >= Levels.REVISED_RULES) {
             peers.members().stream()
                     .filter(this::needsFirstStateOf)
@@ -187,21 +191,47 @@ final class Suspicion {
         }
     }
 
-    /** Ends the report, except the first time that a state is accepted which is proven to differ. */
+    /** Ends the report, unless the state is proven to differ. */
     void accept() throws IOException {
         Divergence open = condition.now().divergence();
         Divergence remaining = null;
-        if (open != null
-                && (open.verdict() == Verdict.WRONG
-                        || (open.isOutvoted()
-                                && hasher.isSupported()
-                                && hasher.isRepeatable().orElse(true)))) {
+        if (open != null && isProven(open)) {
+            isProven = true;
             remaining = new Divergence(open.difference(), Verdict.UNDECIDED, List.of(), open.evidence());
         }
         condition.accept(checksums.lastApplied(), remaining);
         vote = null;
         pausedUntil = Long.MIN_VALUE;
         survey.restart();
+    }
+
+    /**
+     * Whether hashes have shown that the state differs. A difference that is older than the acceptance has outlasted
+     * it, and so was proven before a restart.
+     */
+    private boolean isProven(@Nullable Divergence open) {
+        if (open == null || !isOpen() || !hasher.isSupported()) {
+            return false;
+        }
+        if (open.isOutvoted()) {
+            return open.verdict() == Verdict.WRONG || hasher.isRepeatable().orElse(true);
+        }
+        return isProven != null
+                ? isProven
+                : open.isReported() && open.difference().lastIndex() <= condition.acceptedAt();
+    }
+
+    /**
+     * Declared states prove a difference between any two members. Captures only keep up an earlier proof by a majority,
+     * because each member may write something of its own into them.
+     */
+    private boolean proves(Evidence found, Divergence open) {
+        if (!isProven(open)) {
+            return found.differsExactlyWithinVersion();
+        }
+        return found.differsFromAny(StateHash::differsExactlyFrom)
+                || (hasher.isRepeatable().orElse(true)
+                        && (found.differsFromAny(StateHash::differsInContentFrom) || !found.hasAllVoters()));
     }
 
     private boolean isAccepted() {
@@ -253,13 +283,18 @@ final class Suspicion {
     }
 
     /**
-     * Whether only captured bytes show a majority against this node. That is a proof only if one state always yields
-     * the same captured content.
+     * Whether only captured bytes show a majority against this node, or keep up the report of an accepted state. That
+     * is a proof only if one state always yields the same captured content.
      */
     boolean dependsOnRepeatable(Evidence found) {
+        boolean isStillProvenByCapture = isAccepted()
+                && isProven(condition.now().divergence())
+                && !found.differsFromAny(StateHash::differsExactlyFrom)
+                && found.differsFromAny(StateHash::differsInContentFrom);
         return entryToSurvey() > 0
                 && found.againstDeclaredState(this::counts).isEmpty()
-                && !found.againstCapture(this::counts).isEmpty();
+                && (isStillProvenByCapture
+                        || !found.againstCapture(this::counts).isEmpty());
     }
 
     void surveyed(Evidence found) {
@@ -283,6 +318,7 @@ final class Suspicion {
                     + found.own().index());
             return;
         }
+        isProven = proves(found, open);
         List<NodeId> exactly = found.againstDeclaredState(this::counts);
         List<NodeId> byCapture = found.againstCapture(this::counts);
         evidence = found.describe();

@@ -9,6 +9,7 @@ import io.raftkit.runtime.membership.ForeignClusterDetector;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.PreStartServices;
+import io.raftkit.runtime.repair.DisputedState;
 import io.raftkit.runtime.repair.Scrubber;
 import io.raftkit.runtime.request.PendingReads;
 import io.raftkit.runtime.snapshot.SnapshotReceiver;
@@ -27,6 +28,7 @@ import java.util.List;
 public final class RiskCheck {
 
     private final Scrubber damage;
+    private final DisputedState disputed;
     private final NodePorts ports;
     private final ReplicaComparison comparison;
     private final NodeSettings settings;
@@ -47,6 +49,7 @@ public final class RiskCheck {
             Gauges gauges,
             PendingReads reads,
             Scrubber damage,
+            DisputedState disputed,
             NodePorts ports,
             ReplicaComparison comparison,
             ForeignClusterDetector foreignClusters,
@@ -61,6 +64,7 @@ public final class RiskCheck {
         this.gauges = gauges;
         this.reads = reads;
         this.damage = damage;
+        this.disputed = disputed;
         this.ports = ports;
         this.comparison = comparison;
     }
@@ -72,6 +76,7 @@ public final class RiskCheck {
         List.of(early.reporter(), ports.log(), ports.snapshots(), ports.transport(), ports.application())
                 .forEach(port -> risks.addAll(RiskSource.of(port)));
         risks.addAll(damage.risks());
+        risks.addAll(disputed.risks());
         receiver.risk(status.commitIndex()).ifPresent(risks::add);
         risks.addAll(reads.queue().risks());
         rollout.risk(status.configuration()).ifPresent(risks::add);

@@ -9,6 +9,7 @@ import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.state.ConditionTracker;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.EventLoops;
 import io.raftkit.spi.FileLinks;
@@ -30,6 +31,7 @@ final class SnapshotWriter {
 
     private final SnapshotStore store;
     private final Checkpoint checkpoint;
+    private final ConditionTracker condition;
     private final EventLoops loops;
     private final EventLoop loop;
     private final NodeSettings settings;
@@ -40,6 +42,7 @@ final class SnapshotWriter {
     SnapshotWriter(
             SnapshotStore store,
             Checkpoint checkpoint,
+            ConditionTracker condition,
             EventLoops loops,
             NodeLoops nodeLoops,
             NodeSettings settings,
@@ -47,6 +50,7 @@ final class SnapshotWriter {
             EventReporter reporter) {
         this.store = store;
         this.checkpoint = checkpoint;
+        this.condition = condition;
         this.loops = loops;
         this.loop = nodeLoops.snapshot();
         this.settings = settings;
@@ -66,6 +70,7 @@ final class SnapshotWriter {
             try (OutputStream output = new Buffered(new LimitedOutput(writer.output(), metadata, expectedBytes))) {
                 capture.writeTo(output);
             }
+            condition.requireMarked();
             Snapshot taken = writer.commit();
             checkpoint.supersededUpTo(taken.index());
             return taken;

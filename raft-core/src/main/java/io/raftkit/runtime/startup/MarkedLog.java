@@ -65,6 +65,11 @@ public final class MarkedLog implements LogStore, RiskSource, Verifiable, InitFi
         return store instanceof MarkedLog ? store : new MarkedLog(store, RecoveredLog::incarnation);
     }
 
+    /** The store inside, to examine its type. Writing to it would bypass the marks. */
+    public LogStore unwrapped() {
+        return store;
+    }
+
     @Override
     public RecoveredLog recover(Context context) {
         RecoveredLog stored = store.recover(context);

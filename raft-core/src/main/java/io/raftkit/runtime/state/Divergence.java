@@ -20,13 +20,13 @@ public record Divergence(ReplicaDifference difference, Verdict verdict, List<Nod
         /** Comparing the states was inconclusive. The node reports the difference, and stays ready. */
         UNDECIDED,
         /**
-         * The node's state differs from that of a majority of the voters. The node is not ready, and supplies no
-         * snapshot or backup.
+         * The node's state differs from that of a majority of the voters. The node is not ready, refuses
+         * linearizable reads, and supplies no snapshot or backup.
          */
         OUTVOTED,
         /**
          * Like {@link #OUTVOTED}, but proven by the exact comparison of declared states ({@code DescribedState}). The
-         * node also refuses linearizable reads.
+         * node also holds back a new application version.
          */
         WRONG
     }

@@ -62,12 +62,14 @@ public record ReplicaCondition(
         return !isOutvoted();
     }
 
-    /**
-     * False if an exact comparison has proven the state wrong ({@link Divergence.Verdict#WRONG}), so that clients ask
-     * another member.
-     */
+    /** False if the replica is outvoted, so that clients ask another member. */
     public boolean canReadLinearizably() {
-        return divergence == null || divergence.verdict() != Divergence.Verdict.WRONG;
+        return divergence == null || !divergence.isOutvoted();
+    }
+
+    /** Whether an exact comparison has proven the state wrong: see {@link Divergence.Verdict#WRONG}. */
+    public boolean isProvenWrong() {
+        return divergence != null && divergence.verdict() == Divergence.Verdict.WRONG;
     }
 
     /** False if another voter should lead: this replica is corrupt, being rebuilt, or at odds with a majority. */

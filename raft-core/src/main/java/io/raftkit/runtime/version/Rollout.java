@@ -157,7 +157,7 @@ public final class Rollout {
      * its cluster may begin with a lower one. On the Raft loop.
      */
     public int versionLimit(Configuration configuration) {
-        if (!condition.now().canReadLinearizably()) {
+        if (condition.now().isProvenWrong()) {
             return 0;
         }
         if (!settings.holdsVersion() || isReleased) {
@@ -173,7 +173,7 @@ public final class Rollout {
 
     /** Whether this node's wrong state holds back a version that takes no snapshots until it is active. */
     public boolean blocksOwnRebuild(Configuration configuration) {
-        return !condition.now().canReadLinearizably()
+        return condition.now().isProvenWrong()
                 && schemas.objectionToSnapshot(
                                 configuration.levels(), view.all().inForce())
                         != null;

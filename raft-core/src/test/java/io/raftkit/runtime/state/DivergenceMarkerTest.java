@@ -31,7 +31,7 @@ class DivergenceMarkerTest {
     }
 
     @Test
-    void theNoteOfACopyOutlastsARestartAndMarksNothingForEarlierReleases() {
+    void theNoteOfACopyOutlastsARestartAndMarksNothingForEarlierReleases() throws IOException {
         MemorySnapshotStore store = new MemorySnapshotStore();
         startingAt(0, store).copying(snapshotAt(700));
 

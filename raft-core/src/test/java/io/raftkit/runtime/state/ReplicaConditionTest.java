@@ -38,8 +38,8 @@ class ReplicaConditionTest {
             divergence(Verdict.SUSPECTED, "n2", "n3"), Set.of("lead"),
             divergence(Verdict.UNDECIDED), Set.of(),
             divergence(Verdict.UNDECIDED, "n2", "n3"), Set.of("lead"),
-            divergence(Verdict.OUTVOTED), Set.of("lead", "send"),
-            divergence(Verdict.OUTVOTED, "n2", "n3"), Set.of("lead", "send"),
+            divergence(Verdict.OUTVOTED), Set.of("lead", "send", "linearizable"),
+            divergence(Verdict.OUTVOTED, "n2", "n3"), Set.of("lead", "send", "linearizable"),
             divergence(Verdict.WRONG, "n2", "n3"), Set.of("lead", "send", "linearizable"));
 
     private static Divergence divergence(Verdict verdict, String... majority) {

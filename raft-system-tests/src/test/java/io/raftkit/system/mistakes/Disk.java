@@ -79,6 +79,14 @@ final class Disk {
         return !aside.isEmpty();
     }
 
+    void deleteDisputedStates() throws IOException {
+        for (Path file : files("")) {
+            if (file.getFileName().toString().startsWith("disputed-")) {
+                Files.delete(file);
+            }
+        }
+    }
+
     void swap(String part, Disk other) throws IOException {
         Path between = path.resolveSibling("swapped");
         move(path.resolve(part), between);

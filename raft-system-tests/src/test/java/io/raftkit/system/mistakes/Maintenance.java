@@ -168,6 +168,9 @@ final class Maintenance {
                 });
         plan.stop(server).start(server).judge();
         plan.action("rebuild %s", server, each -> operator.ask(each, "member rebuild", each))
-                .awaitVote(server);
+                .awaitVote(server)
+                .event(
+                        "delete the copy of the state of %s",
+                        server, each -> each.disk().deleteDisputedStates());
     }
 }

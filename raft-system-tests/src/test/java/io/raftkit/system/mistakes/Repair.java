@@ -58,6 +58,11 @@ final class Repair {
             plan.others(server).forEach(plan::awaitVote);
             bringBack(server, plan.empty(server));
         }
+        for (Server server : site.members()) {
+            plan.event(
+                    "delete the copies of the state of %s",
+                    server, each -> each.disk().deleteDisputedStates());
+        }
         return plan.steps();
     }
 

@@ -31,8 +31,19 @@ record Layer(String packages, List<Layer> mayUse) {
     static final Layer MACHINES = layer("machines..", MODEL, ERROR, SPI, SHAPES);
     static final Layer DAMAGE = layer("damage..", MODEL, ERROR, SPI, MACHINES, LIBRARIES);
     static final Layer SESSION = layer("session..", MODEL, ERROR, SPI, MACHINES);
-    static final Layer RUNTIME =
-            layer("runtime..", DEPLOYMENT, MODEL, ERROR, CONSENSUS, SPI, DAMAGE, MACHINES, SHAPES, SESSION, LIBRARIES);
+    static final Layer RUNTIME = layer(
+            "runtime..",
+            DEPLOYMENT,
+            MODEL,
+            ERROR,
+            CONSENSUS,
+            SPI,
+            BACKUP,
+            DAMAGE,
+            MACHINES,
+            SHAPES,
+            SESSION,
+            LIBRARIES);
     static final Layer MEMORY = layer("memory..", DEPLOYMENT, MODEL, ERROR, CONSENSUS, SPI);
     static final Layer HOST = layer("host..", DEPLOYMENT, MODEL, ERROR, CONSENSUS, SPI, DAMAGE, STORE, RUNTIME);
     static final Layer RECOVERY = layer("recovery..", DEPLOYMENT, MODEL, ERROR, CONSENSUS, SPI, RUNTIME);

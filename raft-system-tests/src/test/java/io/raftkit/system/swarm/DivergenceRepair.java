@@ -1,6 +1,7 @@
 package io.raftkit.system.swarm;
 
 import io.raftkit.RaftNode;
+import io.raftkit.model.NodeId;
 import io.raftkit.model.ReplicaDifference;
 import io.raftkit.model.Risk;
 import java.util.HashMap;
@@ -108,6 +109,16 @@ final class DivergenceRepair {
                         () -> replica + " is outvoted by copies of a suspect" + swarm.operator.describe(replica.group));
             }
             compareData(replica.group);
+        }
+    }
+
+    /** The simulated stores have no directory for the copy of a disputed state, so a snapshot waits for a rebuild. */
+    void giveUpStateIfAdvised(Replica replica, RaftNode node) {
+        NodeId leader = node.status().leader();
+        if (leader != null && node.risks().toString().contains("To give up that state without a copy")) {
+            swarm.world().note("the operator lets " + replica + " take the snapshot of " + leader);
+            steps++;
+            var unused = node.rebuildState(leader);
         }
     }
 

@@ -9,14 +9,11 @@ public enum Exemption {
             "a release without its guard has made all members wrong alike",
             "guides/VERSIONS.md#what-raftkit-cannot-detect"),
     ALL_WRONG_BY_SPREAD(
-            "the correct states were lost, or overwritten by snapshots that no advice had asked for",
+            "the correct states were lost, overwritten before a report, or given up for want of a directory for a copy",
             "reference/LIMITATIONS.md#bugs-in-a-state-machine"),
     WRONG_MAJORITY(
             "a correct member is outvoted by a majority that was wrong before the first mismatch",
             "operations/OPERATIONS.md#replicas-differ"),
-    UNPROVEN_OUTVOTING(
-            "a member is outvoted by its results alone, because a peer got a snapshot, so it may serve reads",
-            "operations/OPERATIONS.md#what-a-server-does-until-the-repair"),
     UNSEEN_DIFFERENCE(
             "states differ without an alarm, because no compared result has shown it",
             "reference/LIMITATIONS.md#bugs-in-a-state-machine"),

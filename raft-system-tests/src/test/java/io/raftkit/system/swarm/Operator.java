@@ -343,6 +343,7 @@ final class Operator {
     private void follow(Risk.Kind risk, Replica replica, RaftNode node, int age) {
         switch (risk) {
             case SNAPSHOTS_FAIL -> {
+                differences.giveUpStateIfAdvised(replica, node);
                 continueRolloutIfAdvised(replica, node);
                 if (node.risks()
                         .toString()

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Pattern;
 
 /**
  * In a healthy group, one member or all others apply a command wrongly, in a run that all compare. Checks what ADR 0031
@@ -23,9 +22,7 @@ final class PromisedAlarm {
     private final Replica odd;
     private final List<Replica> others;
     private final boolean isExact;
-    private final boolean outvotesByResults;
     private final boolean mustBeOutvoted;
-    private final long startOfRun;
 
     private PromisedAlarm(Swarm swarm, Group group, boolean outvotesByResults) {
         this.swarm = swarm;
@@ -38,8 +35,6 @@ final class PromisedAlarm {
         Application application = swarm.application;
         this.isExact = application.isDeclared && !application.isOnDisk;
         boolean isRepeatable = !application.isOnDisk && !swarm.has(FeatureKind.TIMESTAMPED_CAPTURES);
-        this.outvotesByResults = outvotesByResults;
-        this.startOfRun = group.commitIndex() - (group.commitIndex() - 1) % Divergence.RUN;
         this.mustBeOutvoted =
                 (isExact || isRepeatable || outvotesByResults) && (voters.size() >= 3 || !voters.contains(odd.id()));
     }
@@ -118,31 +113,7 @@ final class PromisedAlarm {
                 "Outvoted States Do Not Spread",
                 "a backup",
                 node().administration().backup());
-        if (isExact && outvotesByResults) {
-            // A write can carry a peer past the entry of a survey. The results then outvote this node before the next
-            // survey has the proof.
-            swarm.await(group, NOT_READ, odd + " does not get all hashes", () -> !lacksHash() || lacksWitness());
-        }
-        if (isExact && !swarm.exempts(Exemption.UNPROVEN_OUTVOTING, lacksWitness())) {
-            requireRefusal(NOT_READ, "a linearizable read", node().query(Bytes.EMPTY));
-        }
-    }
-
-    private boolean lacksHash() {
-        return node().health().reason().contains("no hash came from");
-    }
-
-    /** A peer that has fetched a snapshot since is no witness. The results then outvote this node without a proof. */
-    private boolean lacksWitness() {
-        return node().health().reason().contains("cannot confirm a state")
-                || (outvotesByResults
-                        && others.stream().anyMatch(peer -> peer.copiedAt >= startOfRun && lacksHashOf(peer)));
-    }
-
-    private boolean lacksHashOf(Replica peer) {
-        return Pattern.compile("no hash came from [^.;]*\\b" + peer.id() + "\\b")
-                .matcher(node().health().reason())
-                .find();
+        requireRefusal(NOT_READ, "a linearizable read", node().query(Bytes.EMPTY));
     }
 
     private void requireRefusal(String property, String what, CompletableFuture<?> answer) {
