@@ -58,6 +58,20 @@ class HostServersIT {
     }
 
     @Test
+    void noGroupIsCreatedWhileAHostThatMayHaveItIsDown() {
+        create("a");
+        assertThat(hosts.send(3, "PUT /groups/b {'members': ['n3']}")).startsWith("200 ");
+        hosts.await(1, "GET /ui/hosts/n3", "200 ");
+        hosts.get(3).close();
+        hosts.await(1, "GET /groups?trouble=true", "'missing':['n3']");
+
+        assertThat(hosts.send(1, "PUT /groups/b {'members': ['n1']}"))
+                .startsWith("503 ")
+                .contains("no answer from [n3], where a group b may exist");
+        assertThat(hosts.get(1).host().stored()).hasToString("[a]");
+    }
+
+    @Test
     void otherHostsAreAskedBeforeAGroupIsCreatedOrJoined() {
         create("a");
         assertThat(hosts.send(1, "PUT /groups/b {'members': ['n1', 'n4']}")).startsWith("200 ");

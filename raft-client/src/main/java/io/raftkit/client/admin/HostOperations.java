@@ -206,8 +206,10 @@ public final class HostOperations {
     public CompletableFuture<Void> create(GroupId group, List<Endpoint> members, OtherHosts others) {
         List<NodeId> ids = GroupRules.ids(members);
         List<NodeId> strangers = host.isStored(group) ? List.of() : GroupRules.except(others.known(), ids);
-        CompletableFuture<?> check = GroupRules.find(group, strangers, others)
-                .thenAccept(found -> GroupRules.requireFreeName(group, ids, found));
+        CompletableFuture<?> check = GroupRules.find(group, strangers, others).thenAccept(found -> {
+            GroupRules.requireFreeName(group, ids, found);
+            GroupRules.requireAnswers(group, found, this::unconnected);
+        });
         return workers.run(group, check, () -> {
                     RaftNode node = host.node(group)
                             .orElseGet(() -> host.group(group).members(members).start());
