@@ -278,7 +278,8 @@ final class MessageDecoder {
                 new Levels(message.getFeatures(), message.getApplication()),
                 SharedBytes.fromProtobuf(message.getProof()),
                 Printable.of(message.getRefusal()),
-                message.getReturns());
+                message.getReturns(),
+                message.getExpectedIndex());
     }
 
     private static Message removed(RemovedV1 message) {

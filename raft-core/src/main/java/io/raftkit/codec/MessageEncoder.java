@@ -268,6 +268,7 @@ final class MessageEncoder implements Message.Visitor<MessageBody> {
                         .setProof(SharedBytes.toProtobuf(message.proof()))
                         .setRefusal(message.refusal())
                         .setReturns(message.returns())
+                        .setExpectedIndex(message.expectedIndex())
                         .setFeatures(message.levels().features())
                         .setApplication(message.levels().application())
                         .build());

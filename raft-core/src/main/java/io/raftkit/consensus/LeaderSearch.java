@@ -175,7 +175,7 @@ final class LeaderSearch {
         }
         if (!response.configuration().concerns(server.self) && asksToJoin()) {
             hasAskedAgain = true;
-            server.outbox.send(server.sender(), request(listed, false));
+            server.outbox.send(server.sender(), request(listed, false).expecting(response.index()));
         }
         if (!known().concerns(server.sender())) {
             return;
@@ -213,7 +213,12 @@ final class LeaderSearch {
                 .orElseThrow();
         Member applicant = Member.joining(self, Objects.requireNonNullElse(joinAs, Suffrage.LEARNER));
         return new Message.Join(
-                applicant.with(server.incarnation), server.levels.supported(), Bytes.EMPTY, "", returns);
+                applicant.with(server.incarnation),
+                server.levels.supported(),
+                Bytes.EMPTY,
+                "",
+                returns,
+                Message.Join.ASKS);
     }
 
     /** Asks the members for their configuration. The message proposes no cluster, so it cannot cause a bootstrap. */

@@ -53,7 +53,7 @@ class AdmissionTest {
 
     @Test
     void anApplicantAsksAllConfiguredMembersRepeatedly() {
-        Message join = new Message.Join(member("n1").with(Suffrage.OBSERVER));
+        Message join = new Message.Join(member("n1").with(Suffrage.OBSERVER)).expecting(Message.Join.ASKS);
         TestCore applicant = applicant(Suffrage.OBSERVER);
         assertThat(applicant.recovery()).containsExactly(send(N2, join), send(N3, join));
         assertThat(applicant.millisUntilDeadline()).isEqualTo(100);
@@ -82,7 +82,8 @@ class AdmissionTest {
     void anApplicantWithoutARecordedIncarnationContinuesToAsk() {
         TestCore applicant = applicant(Suffrage.VOTER);
         Member unknown = member("n1").with(Incarnation.UNKNOWN);
-        assertThat(applicant.receives(N2, welcome(THREE.without(N1), 4))).isEmpty();
+        assertThat(applicant.receives(N2, welcome(THREE.without(N1), 4)))
+                .containsExactly(send(N2, new Message.Join(member("n1")).expecting(4)));
         assertThat(applicant.receives(N2, welcome(THREE.with(unknown), 5))).isEmpty();
         assertThat(applicant.timesOut()).hasSize(2);
     }
@@ -110,8 +111,9 @@ class AdmissionTest {
                 .start();
         assertThat(applicant.receives(N2, welcome(THREE, 1)))
                 .containsExactly(new Effect.IdentityLost(incarnation("n1")));
-        Message join = new Message.Join(member("n1").with(incarnation("wiped")));
-        assertThat(applicant.timesOut()).contains(send(N2, join), send(N3, join));
+        Message.Join join = new Message.Join(member("n1").with(incarnation("wiped")));
+        assertThat(applicant.timesOut())
+                .contains(send(N2, join.expecting(1)), send(N3, join.expecting(Message.Join.ASKS)));
     }
 
     // A server that was added

@@ -79,7 +79,12 @@ class ReadmissionTest {
     // A member that lost its disk asks to take its place again
 
     private static final Message.Join RETURN = new Message.Join(
-            member("n3").with(incarnation("wiped")).with(Suffrage.LEARNER), Levels.NONE, Bytes.EMPTY, "", true);
+            member("n3").with(incarnation("wiped")).with(Suffrage.LEARNER),
+            Levels.NONE,
+            Bytes.EMPTY,
+            "",
+            true,
+            Message.Join.ANY);
 
     /** Lets time pass in which n2 answers all heartbeats, and another incarnation of n3 asks twice a second. */
     private void isAskedFor(int seconds) {
@@ -129,6 +134,6 @@ class ReadmissionTest {
         wiped.receives(N2, new Message.IntroduceResponse(configuration(3), 1));
 
         Member self = member("n1").with(incarnation("wiped")).with(Suffrage.LEARNER);
-        assertThat(wiped.timesOut()).contains(send(N2, new Message.Join(self, Levels.NONE, Bytes.EMPTY, "", true)));
+        assertThat(wiped.timesOut()).contains(send(N2, new Message.Join(self, Levels.NONE, Bytes.EMPTY, "", true, 1)));
     }
 }

@@ -139,8 +139,10 @@ class JoinRequestsTest {
         Message.Join request = requests.get(0);
         Member onOtherDisk = request.applicant().with(new Incarnation(new UUID(4, 4)));
 
-        refuse(member, new Message.Join(request.applicant(), new Levels(1, 0), Bytes.EMPTY, "", false));
-        refuse(member, new Message.Join(onOtherDisk, request.levels(), Bytes.EMPTY, "", false));
+        refuse(
+                member,
+                new Message.Join(request.applicant(), new Levels(1, 0), Bytes.EMPTY, "", false, Message.Join.ANY));
+        refuse(member, new Message.Join(onOtherDisk, request.levels(), Bytes.EMPTY, "", false, Message.Join.ANY));
         assertThat(joining.health().reason()).contains("has not been added yet");
 
         refuse(member, request);

@@ -182,7 +182,7 @@ final class LivenessCommands {
 
     private Optional<String> shortfallOfMember(ScriptedServer member, Configuration committed) {
         if (!servers.isNamedBy(committed, member.id())) {
-            return isHiddenByLateJoin(member) ? Optional.empty() : Optional.of(member.id() + " is not admitted");
+            return Optional.of(member.id() + " is not admitted");
         }
         if (member.status().commitIndex() < cluster.committed().lastCommitted().index()) {
             return Optional.of(member.id() + " does not catch up");
@@ -190,16 +190,6 @@ final class LivenessCommands {
         return member.running().knowsItsRemoval()
                 ? Optional.of(member.id() + " believes in its removal")
                 : Optional.empty();
-    }
-
-    /**
-     * Whether the server was a member, and a delayed join has since added an earlier incarnation of it: see
-     * LIMITATIONS.md. A newcomer is no such case, because it asks to take the place.
-     */
-    private boolean isHiddenByLateJoin(ScriptedServer server) {
-        return server.status().role() != ServerRole.NEWCOMER
-                && cluster.committed().configurations().values().stream()
-                        .anyMatch(each -> servers.isNamedBy(each, server.id()));
     }
 
     /** A server can learn of its removal only from a member that it knows as a voter. */

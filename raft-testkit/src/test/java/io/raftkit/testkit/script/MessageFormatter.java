@@ -122,7 +122,11 @@ final class MessageFormatter implements Message.Visitor<String> {
 
     @Override
     public String onJoin(Message.Join message) {
-        return (message.returns() ? "Return " : "Join ") + ConfigurationSyntax.of(message.applicant());
+        String applicant = ConfigurationSyntax.of(message.applicant());
+        if (message.returns()) {
+            return "Return " + applicant;
+        }
+        return "Join " + applicant + (message.expectedIndex() > 0 ? " expecting " + message.expectedIndex() : "");
     }
 
     @Override
