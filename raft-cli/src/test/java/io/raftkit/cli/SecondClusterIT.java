@@ -145,6 +145,31 @@ class SecondClusterIT {
         awaitLostData(node("n3", "n3"));
     }
 
+    @Test
+    void aRecoveredCopyStopsTheOldServersOnlyAtTheAddressOfTheirMember() throws IOException {
+        String[] all = {"n1", "n2", "n3"};
+        List<RaftNode> live = List.of(node("n1", all), node("n2", all));
+        write(node("n3", all), "a");
+        servers.remove(2).close();
+        String usual = address("n3");
+        addresses.remove("n3");
+        succeeds("recover", "--data", directory.resolve("n3"), "--addr", address("n3"), "--yes");
+
+        RaftNode drill = node("n3", all);
+        live.forEach(SecondClusterIT::awaitOtherCluster);
+        awaitOtherCluster(drill);
+        assertThat(write(live.get(0), "b")).startsWith("ab@");
+        assertThat(write(live.get(1), "c")).startsWith("abc@");
+
+        servers.remove(2).close();
+        addresses.put("n3", usual);
+        RaftNode successor = node("n3", all);
+        for (RaftNode old : live) {
+            Eventually.holds(old.id() + " stops serving", () -> old.health().reason().contains("superseded"));
+        }
+        assertThat(write(successor, "d")).startsWith("ad@");
+    }
+
     private static void awaitLostData(RaftNode node) {
         Eventually.holds(
                 "the loss is noticed",

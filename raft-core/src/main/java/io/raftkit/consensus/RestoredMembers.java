@@ -1,5 +1,6 @@
 package io.raftkit.consensus;
 
+import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
@@ -26,12 +27,14 @@ public final class RestoredMembers {
      */
     private static final long VERSION = 0x8000;
 
+    /** The bits of the fingerprint that name the backup's cluster, by the hash that {@code Lineage} reads there. */
+    private static final long PARENT_BITS = (1L << 28) - 1;
+
     private RestoredMembers() {}
 
     /** The placeholder configuration of a restored backup: these members, without a cluster id. */
     public static Configuration of(Snapshot backup, List<Endpoint> members) {
-        Incarnation fingerprint =
-                new Incarnation(UUID.nameUUIDFromBytes(backup.encode().toByteArray()));
+        Incarnation fingerprint = fingerprint(backup);
         Configuration former = backup.metadata().configuration();
         List<Member> waiting = members.stream()
                 .map(member -> new Member(member.id(), member.address(), fingerprint))
@@ -61,6 +64,18 @@ public final class RestoredMembers {
         return areIn(stored)
                 ? isRestored && cluster.value().getLeastSignificantBits() == fingerprint(stored)
                 : !isRestored;
+    }
+
+    private static Incarnation fingerprint(Snapshot backup) {
+        UUID content = hash(backup.encode());
+        Bytes former = Bytes.utf8(backup.metadata().configuration().clusterId().toString());
+        long parent = Math.max(1, hash(former).getLeastSignificantBits() & PARENT_BITS);
+        long low = (content.getLeastSignificantBits() & ~PARENT_BITS) | parent;
+        return new Incarnation(new UUID(content.getMostSignificantBits(), low));
+    }
+
+    private static UUID hash(Bytes bytes) {
+        return UUID.nameUUIDFromBytes(bytes.toByteArray());
     }
 
     private static long fingerprint(Configuration stored) {

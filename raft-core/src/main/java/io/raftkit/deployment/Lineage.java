@@ -16,7 +16,8 @@ import java.util.UUID;
  * </pre>
  *
  * <p>Parent, grandparent and backup are hashes; 0 means none. These ids have UUID variant 3; all other cluster ids have
- * variant 2. Only ancestry decides which cluster supersedes another. With generation counters or clocks, a cluster
+ * variant 2. Of those, the id of a backup that was restored on several servers has UUID version 8, and ends with the 28
+ * bits of its parent. Only ancestry decides which cluster supersedes another. With generation counters or clocks, a cluster
  * could wrongly outrank a later restore of an older backup.
  */
 public final class Lineage {
@@ -32,6 +33,9 @@ public final class Lineage {
     // may hold entries of two clusters.
     private static final long RESTORED = 0x3000;
     private static final long RECOVERED = 0x4000;
+
+    /** The UUID version that {@code RestoredMembers} gives to a cluster that is restored on several servers. */
+    private static final int VERSION_OF_MEMBERS = 8;
 
     private Lineage() {}
 
@@ -64,6 +68,11 @@ public final class Lineage {
                 && (parent(later) == hash || (low(later) & HASH) == hash);
     }
 
+    /** Whether both clusters were recovered or restored from the same cluster. */
+    public static boolean areSiblings(ClusterId one, ClusterId other) {
+        return !one.equals(other) && parent(one) != 0 && parent(one) == parent(other);
+    }
+
     /** Whether this is an id from {@link #restored}. */
     public static boolean isRestored(ClusterId cluster) {
         return (high(cluster) & (RESTORED | RECOVERED)) == RESTORED;
@@ -89,7 +98,10 @@ public final class Lineage {
     }
 
     private static long parent(ClusterId cluster) {
-        return high(cluster) >>> PARENT_SHIFT;
+        UUID id = cluster.value();
+        return id.version() == VERSION_OF_MEMBERS
+                ? id.getLeastSignificantBits() & HASH
+                : high(cluster) >>> PARENT_SHIFT;
     }
 
     private static long high(ClusterId cluster) {

@@ -8,6 +8,8 @@ import io.raftkit.RaftNode;
 import io.raftkit.consensus.Message;
 import io.raftkit.error.UnreachableException;
 import io.raftkit.fixtures.VirtualCluster;
+import io.raftkit.memory.MemoryLogStore;
+import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
@@ -19,6 +21,7 @@ import io.raftkit.model.Risk;
 import io.raftkit.model.ServerRole;
 import io.raftkit.model.Snapshot;
 import io.raftkit.recovery.Restore;
+import io.raftkit.recovery.Survivor;
 import io.raftkit.spi.Envelope;
 import io.raftkit.spi.SnapshotStream;
 import io.raftkit.spi.Transport;
@@ -195,15 +198,93 @@ class OneClusterTest {
         assertThat(node.health().isReady()).isTrue();
     }
 
+    private void refusesClients(String id, String reason) {
+        RaftNode node = cluster.node(id);
+        assertThat(node.health().isReady()).isFalse();
+        assertThat(node.health().reason()).contains(reason);
+        assertThat(List.of(node.propose(Bytes.utf8("?")), node.query(Bytes.EMPTY), node.readIndex()))
+                .allSatisfy(request ->
+                        assertThatThrownBy(() -> cluster.get(request)).hasMessageContaining(reason));
+    }
+
     @Test
-    void serversThatWereEachRestoredAloneKeepNamingEachOther() throws IOException {
+    void serversThatWereEachRestoredAloneStopServingUntilOneIsJoined() throws IOException {
         Backup backup = Backup.of("a");
         for (String id : IDS) {
             restore(id, backup, List.of(endpoint(id)));
         }
         cluster.pass(Duration.ofMinutes(1));
+        IDS.forEach(id -> refusesClients(id, "from the same origin"));
 
-        IDS.forEach(id -> servesAndNamesAnotherCluster(cluster.node(id)));
+        cluster.stop("n2");
+        cluster.wipe("n2");
+        cluster.start("n2", node -> node.join(endpoint("n2"), endpoint("n1")));
+
+        assertThat(List.of("n1", "n2")).extracting(this::textAt).containsOnly("a");
+        refusesClients("n3", "from the same origin");
+    }
+
+    @Test
+    void aServerThatWasRestoredAloneServesOnTheUsualList() throws IOException {
+        restore("n1", Backup.of("a"), List.of(endpoint("n1")));
+        start("n2", ALL);
+        write("b");
+
+        assertThat(textAt("n1")).isEqualTo("ab");
+    }
+
+    private void recover(String id) throws IOException {
+        try (Survivor survivor = cluster.survivor(id)) {
+            survivor.beginNewCluster(endpoint(id).address());
+        }
+    }
+
+    @Test
+    void oldServersThatMeetTheirRecoveredMemberStopServingButCanBeBackedUp() throws IOException {
+        IDS.forEach(id -> start(id, ALL));
+        write("a");
+        cluster.pass(A_WHILE);
+        IDS.forEach(cluster::stop);
+        recover("n3");
+        IDS.forEach(id -> start(id, ALL));
+        cluster.pass(A_WHILE);
+        assertThat(textAt("n3")).isEqualTo("a");
+        cluster.stop("n3");
+        cluster.pass(Duration.ofMinutes(1));
+
+        List.of("n1", "n2").forEach(id -> refusesClients(id, "superseded"));
+        assertThat(Backup.of(cluster).state().length()).isPositive();
+    }
+
+    @Test
+    void oldServersThatMeetAMemberOfARestoreOnSeveralServersStopServing() throws IOException {
+        Backup backup = backUpAndStopOnlyN1();
+        List<Endpoint> restored = List.of(endpoint("n1"), endpoint("n4"));
+        restore("n1", backup, restored);
+        cluster.restore(
+                Restore.among(GroupId.DEFAULT, NodeId.of("n4"), restored),
+                new SnapshotStream(backup.snapshot(), backup.state().asInputStream()));
+        start("n4", restored);
+
+        assertThat(textAt("n4")).isEqualTo("a");
+        List.of("n2", "n3").forEach(id -> refusesClients(id, "superseded"));
+    }
+
+    @Test
+    void aDrillInThePlaceOfAMemberStopsTheOthersOnlyUntilThatMemberIsBack() throws IOException {
+        Backup backup = backUpAndStopOnlyN1();
+        MemoryLogStore log = new MemoryLogStore();
+        MemorySnapshotStore snapshots = new MemorySnapshotStore();
+        Restore.as(GroupId.DEFAULT, endpoint("n1"))
+                .into(log, snapshots, new SnapshotStream(backup.snapshot(), backup.state().asInputStream()), n -> {});
+        cluster.start("n1", node -> node.members(ALL).log(log).snapshots(snapshots));
+        cluster.pass(A_WHILE);
+        List.of("n2", "n3").forEach(id -> refusesClients(id, "superseded"));
+
+        cluster.stop("n1");
+        start("n1", ALL);
+
+        assertThat(IDS).extracting(this::textAt).containsOnly("a");
     }
 
     @Test

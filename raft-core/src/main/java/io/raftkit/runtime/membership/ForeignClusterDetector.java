@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,9 +28,18 @@ import org.slf4j.LoggerFactory;
  * Detects servers of other clusters (strangers) that treat this node as their member, or that the user has listed. They
  * are only reported, because a stranger must not be able to stop a cluster that has data. From any thread.
  *
- * <p>The exception is a replica on a host, if one of its own members now belongs to a cluster that a recovery or
- * restore has created as the successor of the replica's. The replica then refuses clients, but stays in its cluster, so
- * that it can be inspected, backed up and set aside.
+ * <p>There are two exceptions, in which the node refuses clients. It stays in its cluster, so that it can be inspected,
+ * backed up and set aside.
+ *
+ * <ul>
+ *   <li>One of its members now belongs to a successor: a cluster that a recovery or restore has made from this one.
+ *       That ends if the member turns out to be in this cluster after all.
+ *   <li>It is the only member of a recovered or restored cluster, and a server on its list belongs to a sibling:
+ *       another cluster with the same origin. That ends when a second member joins, which shows the operator's choice.
+ * </ul>
+ *
+ * <p>Both need a server that answers at the address that this node has for it. A copy that was recovered for a drill has
+ * the same id and ancestry, and may well connect to the live servers, but it does so from another address.
  */
 @NodeScope
 public final class ForeignClusterDetector {
@@ -50,6 +60,9 @@ public final class ForeignClusterDetector {
 
     private record Stranger(ClusterId cluster, long seenAt, long greetedAt) {}
 
+    /** The server that has shown this node to be out of service. Not a successor means a sibling. */
+    private record Witness(NodeId id, boolean isOfSuccessor) {}
+
     private final NodeSettings settings;
     private final Peers peers;
     private final Lifecycle lifecycle;
@@ -57,6 +70,9 @@ public final class ForeignClusterDetector {
     private final EventLoop raft;
     private final boolean hasConnections;
     private final Map<NodeId, Stranger> strangers = new ConcurrentHashMap<>();
+
+    /** Null while this node serves. Written under the lock of this object. */
+    private volatile @Nullable Witness witness;
 
     @Inject
     ForeignClusterDetector(
@@ -107,35 +123,103 @@ public final class ForeignClusterDetector {
         ClusterId own = peers.cluster();
         if (!Lineage.areDifferent(own, theirs)) {
             strangers.remove(peer);
+            heard(peer, theirs);
             return;
         }
         boolean isDue = note(peer, theirs);
-        if (!settings.limits().isShared()) {
-            return;
-        }
-        if (!isSuperseded() && peers.isMember(peer) && Lineage.supersedes(theirs, own)) {
-            availability.superseded(theirs, peer);
-            LOG.warn("{}", availability.exclusion());
-        }
-        if (isDue && isSuperseded()) {
-            peers.members().forEach(member -> peers.send(member, CALL_TO_GREET));
+        if (settings.limits().isShared()) {
+            // A host has one connection for all groups, and refuses a second server with the id of a connected one.
+            metAtItsAddress(peer, theirs);
         }
         if (isDue && (hasConnections || Lineage.supersedes(own, theirs))) {
-            // Hosts accept connections from any cluster, so only a message reveals the mismatch to the peer.
+            // Hosts accept connections from any cluster, so only a message reveals the mismatch to the peer. For a
+            // standalone node, it also shows who answers at the peer's address.
             peers.send(peer, GREETING);
         }
     }
 
-    public boolean isSuperseded() {
-        return availability.isSuperseded();
+    /** Stops serving if the cluster of the server that has the peer's place is a successor or a sibling. */
+    public void metAtItsAddress(NodeId peer, ClusterId theirs) {
+        ClusterId own = peers.cluster();
+        if (isSuperseded() || !Lineage.areDifferent(own, theirs)) {
+            return;
+        }
+        if (peers.isMember(peer) && Lineage.supersedes(theirs, own)) {
+            String repair = settings.limits().isShared()
+                    ? "Ask that host, and run 'raftkit host clean " + settings.self() + "'"
+                    : "Ask that server. Stop this one, move its data aside, and let it join " + peer;
+            stopServing(
+                    new Witness(peer, true),
+                    "its cluster is superseded by the recovered or restored cluster " + theirs + " on " + peer + ". "
+                            + repair);
+        } else if (isAlone() && isListed(peer) && Lineage.areSiblings(own, theirs)) {
+            stopServing(
+                    new Witness(peer, false),
+                    "it was restored or recovered as the only member, but " + peer + " has begun cluster " + theirs
+                            + " from the same origin. Keep one of them, and let the others join it without data");
+        }
+    }
+
+    private boolean isAlone() {
+        return peers.members().isEmpty();
+    }
+
+    private boolean isListed(NodeId peer) {
+        return settings.others().stream().map(Endpoint::id).anyMatch(peer::equals);
+    }
+
+    private synchronized void stopServing(Witness found, String reason) {
+        if (witness == null) {
+            witness = found;
+            availability.superseded(settings + " does not serve: " + reason + " (docs/operations/RECOVERY.md)");
+            LOG.warn("{}", availability.exclusion());
+            raft.execute(lifecycle.guard(() -> review(found)));
+        }
     }
 
     /**
-     * On a host, sends a no-op message to all members if this message signals that a recovered or restored cluster has
-     * replaced this one. That compares the cluster ids, and so verifies the signal.
+     * Repeats while this node is out of service. The call makes the other members look for the successor themselves,
+     * and makes the witness answer if it is back in this cluster.
+     */
+    @SuppressWarnings("ReferenceEquality") // a later, equal witness has a timer of its own
+    private void review(Witness found) {
+        if (witness != found) {
+            return;
+        }
+        if (!found.isOfSuccessor() && !isAlone()) {
+            serveAgain("another server has joined it");
+            return;
+        }
+        peers.members().forEach(member -> peers.send(member, CALL_TO_GREET));
+        raft.schedule(GREETING_INTERVAL.toNanos(), lifecycle.guard(() -> review(found)));
+    }
+
+    /** Notes the cluster id in a message or handshake that was accepted. */
+    public void heard(NodeId peer, ClusterId theirs) {
+        Witness known = witness;
+        if (known != null && known.isOfSuccessor() && known.id().equals(peer) && theirs.equals(peers.cluster())) {
+            serveAgain(peer + " is back in this cluster");
+        }
+    }
+
+    private synchronized void serveAgain(String reason) {
+        if (witness != null) {
+            witness = null;
+            availability.superseded(null);
+            LOG.info("{} serves again, because {}", settings, reason);
+        }
+    }
+
+    public boolean isSuperseded() {
+        return witness != null;
+    }
+
+    /**
+     * Sends a no-op message to all members if this message signals that a recovered or restored cluster has replaced
+     * this one. That compares the cluster ids, and so verifies the signal.
      */
     public void onReadIndex(Message.ReadIndex message) {
-        if (message.equals(CALL_TO_GREET) && settings.limits().isShared()) {
+        if (message.equals(CALL_TO_GREET)) {
             peers.members().forEach(member -> peers.send(member, GREETING));
         }
     }
@@ -182,11 +266,12 @@ public final class ForeignClusterDetector {
     }
 
     private String advice() {
+        String danger = isSuperseded() ? "" : "Clients may write to both. ";
         if (!settings.limits().isShared()) {
-            return "Clients may write to both. Keep one, and let the servers of the other join it without data"
+            return danger + "Keep one, and let the servers of the other join it without data"
                     + " (docs/operations/MEMBERS.md)";
         }
-        return (isSuperseded() ? "" : "Clients may write to both. ")
+        return danger
                 + "Run 'raftkit host clean HOST' for each host that has returned (docs/operations/RECOVERY.md)";
     }
 }

@@ -45,6 +45,11 @@ final class Addresses {
         return address.equals(announced);
     }
 
+    /** Whether this is the address in the configuration, or one that the user gave. */
+    boolean isGiven(String address) {
+        return configured.address().equals(address) || hinted.contains(address);
+    }
+
     List<String> all() {
         return Stream.of(Stream.of(configured.address()), hinted.stream(), Stream.ofNullable(announced))
                 .flatMap(addresses -> addresses)

@@ -6,6 +6,7 @@ import io.raftkit.codec.HelloResponse;
 import io.raftkit.codec.HelloResponse.Welcome;
 import io.raftkit.codec.MalformedMessageException;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.ClusterId;
 import io.raftkit.transport.netty.tls.InsecureConnectionException;
 import io.raftkit.transport.netty.wire.CertificateNames;
 import io.raftkit.transport.netty.wire.FrameWriter;
@@ -36,7 +37,7 @@ final class DialerHandshake extends Handshake {
     void received(ChannelHandlerContext ctx, Bytes frame) throws MalformedMessageException {
         HelloResponse response = HandshakeCodec.decodeResponse(frame);
         if (response instanceof HelloResponse.Refused refused) {
-            Membership.clusterIn(refused).ifPresent(theirs -> context.receiver().met(connection.id(), theirs));
+            Membership.clusterIn(refused).ifPresent(this::report);
             fail(ctx, "it refuses the connection: " + refused.reason());
         } else if (response instanceof Welcome welcome) {
             Optional<String> objection = connection.objection(welcome);
@@ -46,6 +47,14 @@ final class DialerHandshake extends Handshake {
                 finish(ctx, connection.new OutboundHandler());
                 connection.welcomed(ctx.channel(), welcome);
             }
+        }
+    }
+
+    private void report(ClusterId theirs) {
+        if (connection.dialsGivenAddress()) {
+            context.receiver().metAtItsAddress(connection.id(), theirs);
+        } else {
+            context.receiver().met(connection.id(), theirs);
         }
     }
 
