@@ -1,5 +1,6 @@
 # Three example servers in the namespace "default". A pod's number gives its node id.
 # docs/operations/KUBERNETES.md shows how to deploy, update and restore them.
+# A new cluster waits for one command: kubectl exec kv-0 -- raftkit init --data /data
 apiVersion: v1
 kind: ConfigMap
 metadata: {name: kv}

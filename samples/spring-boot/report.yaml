@@ -1,4 +1,5 @@
 # Three instances of the sample. Their properties are in the profile "kubernetes" of application.yaml.
+# A new cluster waits for one command: kubectl exec report-0 -- touch /data/.init
 apiVersion: v1
 kind: Service
 metadata: {name: report-peers}

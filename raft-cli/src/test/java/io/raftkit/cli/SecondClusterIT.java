@@ -165,7 +165,8 @@ class SecondClusterIT {
         addresses.put("n3", usual);
         RaftNode successor = node("n3", all);
         for (RaftNode old : live) {
-            Eventually.holds(old.id() + " stops serving", () -> old.health().reason().contains("superseded"));
+            Eventually.holds(
+                    old.id() + " stops serving", () -> old.health().reason().contains("superseded"));
         }
         assertThat(write(successor, "d")).startsWith("ad@");
     }

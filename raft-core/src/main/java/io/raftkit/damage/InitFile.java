@@ -3,6 +3,7 @@ package io.raftkit.damage;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.LogStore;
+import io.raftkit.spi.Verifiable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ public record InitFile(Path directory) {
     /** Hidden, so that a new data directory with this file still counts as empty. */
     public static final String NAME = ".init";
 
-    /** A log store that may have a directory for the file. */
+    /** A wrapper of a log store that may know a data directory which the store does not. */
     public interface Source {
         Optional<InitFile> initFile();
     }
@@ -27,9 +28,14 @@ public record InitFile(Path directory) {
         directory = directory.toAbsolutePath();
     }
 
-    /** The file of the node with this log; empty if the store has no directory. */
+    /** The file of the node with this recovered log; empty if the store has no directory. */
     public static Optional<InitFile> of(LogStore log) {
-        return log instanceof Source source ? source.initFile() : Optional.empty();
+        if (log instanceof Source source) {
+            return source.initFile();
+        }
+        return Verifiable.of(log) instanceof DamageRecord files
+                ? Optional.of(forLogIn(files.directory))
+                : Optional.empty();
     }
 
     /** The file for a log in {@code log}. As for all commands, the data directory of {@code DIR/log} is {@code DIR}. */
@@ -38,19 +44,23 @@ public record InitFile(Path directory) {
         return new InitFile(parent != null && log.endsWith("log") ? parent : log);
     }
 
+    public Path path() {
+        return directory.resolve(NAME);
+    }
+
     public boolean exists() {
-        return Files.exists(directory.resolve(NAME));
+        return Files.exists(path());
     }
 
     /** Creates the file, and the directory if it is missing. */
     public void create() throws IOException {
         DurableFiles.createDirectories(directory);
-        DurableFiles.write(directory.resolve(NAME), Bytes.EMPTY);
+        DurableFiles.write(path(), Bytes.EMPTY);
     }
 
     public void delete() throws IOException {
         if (exists()) {
-            DurableFiles.delete(directory.resolve(NAME));
+            DurableFiles.delete(path());
         }
     }
 

@@ -52,6 +52,7 @@ class HungDownloadIT {
 
     private RaftNodeBuilder node(String id) {
         return RaftNode.builder()
+                .autoInit()
                 .id(NodeId.of(id))
                 .stateMachine(new Text())
                 .log(new MemoryLogStore())

@@ -276,7 +276,11 @@ class OneClusterTest {
         MemoryLogStore log = new MemoryLogStore();
         MemorySnapshotStore snapshots = new MemorySnapshotStore();
         Restore.as(GroupId.DEFAULT, endpoint("n1"))
-                .into(log, snapshots, new SnapshotStream(backup.snapshot(), backup.state().asInputStream()), n -> {});
+                .into(
+                        log,
+                        snapshots,
+                        new SnapshotStream(backup.snapshot(), backup.state().asInputStream()),
+                        n -> {});
         cluster.start("n1", node -> node.members(ALL).log(log).snapshots(snapshots));
         cluster.pass(A_WHILE);
         List.of("n2", "n3").forEach(id -> refusesClients(id, "superseded"));

@@ -176,7 +176,8 @@ public final class RaftServer implements AutoCloseable {
     /**
      * Whether this node is only waiting for other members to be started. This is true if the node has had no leader for
      * ten election timeouts, and no disconnected member seems to be running: none listens at its address or is an
-     * earlier pod of the same StatefulSet. The check takes up to half a second.
+     * earlier pod of the same StatefulSet. It is also true after that time if the node {@linkplain RaftNode#awaitsInit
+     * awaits an init}. The check takes up to half a second.
      *
      * <p>If members are started one after the other, a readiness probe must pass in this state, as
      * {@code /health/ready} does. For a host, returns whether the host counts as ready although most of its groups

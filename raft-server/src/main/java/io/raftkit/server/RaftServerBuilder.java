@@ -89,6 +89,11 @@ public final class RaftServerBuilder {
         return with(Settings.NEVER_BOOTSTRAP, true);
     }
 
+    /** See {@link RaftNodeBuilder#autoInit}. No effect on a host, whose groups begin when they are created. */
+    public RaftServerBuilder autoInit() {
+        return with(Settings.AUTO_INIT, true);
+    }
+
     /** See {@link RaftHostBuilder#zone}. Only for a host. */
     public RaftServerBuilder zone(String name) {
         return parsed(Settings.ZONE, name);

@@ -101,6 +101,7 @@ record OperationRows(AdministeredServers on) {
                 rebuild(N4).refused(FailureCode.NO_MEMBER),
                 atNode(Operation.REBUILD_STATE, "POST /members/n3/rebuild", remote -> remote.rebuildState(N3))
                         .refused(FailureCode.INVALID),
+                atNode(Operation.INIT, "POST /members/cluster/init", RemoteAdministration::init),
                 confirm(0),
                 confirm(1).refused(FailureCode.INVALID),
                 confirm(-1).refused(FailureCode.INVALID),

@@ -114,7 +114,7 @@ public final class LocalCluster implements AutoCloseable {
 
     private RaftNode launch(Endpoint self) throws Exception {
         RaftNodeBuilder builder = initial.contains(self)
-                ? RaftNode.builder().id(self.id()).members(initial)
+                ? RaftNode.builder().autoInit().id(self.id()).members(initial)
                 : RaftNode.builder().join(self, initial.toArray(Endpoint[]::new));
         settings.accept(self.id(), builder);
         Adapters.Started started = adapters.start(builder, self.id(), directories.apply(self.id()));

@@ -96,7 +96,8 @@ public class RaftKitLibrary implements RaftLibrary {
     @Override
     public Member start(MemberConfig member) throws Exception {
         Adapters adapters = adapters(member);
-        RaftNodeBuilder builder = RaftNode.builder().id(id(member.self())).members(endpoints(member));
+        RaftNodeBuilder builder =
+                RaftNode.builder().autoInit().id(id(member.self())).members(endpoints(member));
         Adapters.Started started = adapters.start(tune(builder), id(member.self()), member.directory());
         return new Server(started.node(), started::close, adapters.state(), member.reads());
     }

@@ -90,6 +90,7 @@ public class RaftKitServer implements RemoteLibrary {
     public Member serve(MemberConfig config, int clientPort) {
         TypedApplication typed = application();
         RaftServer server = RaftServer.builder()
+                .autoInit()
                 .id(RaftKitLibrary.id(config.self()).value())
                 .members(RaftKitLibrary.endpoints(config).stream()
                         .map(member -> member.id() + "=" + member.address())

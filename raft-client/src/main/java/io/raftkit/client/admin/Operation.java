@@ -17,6 +17,7 @@ public enum Operation {
     REBUILD_STATE,
     ACCEPT_STATE,
     CONFIRM_VERSION,
+    INIT,
     TRANSFER_LEADERSHIP,
     TAKE_SNAPSHOT,
     BACKUP,

@@ -35,6 +35,7 @@ public final class Requests {
             new Form(Operation.REBUILD_STATE, Kind.MEMBERS, "REBUILD"),
             new Form(Operation.ACCEPT_STATE, Kind.MEMBERS, "ACCEPT"),
             new Form(Operation.CONFIRM_VERSION, Kind.MEMBERS, "CONFIRM"),
+            new Form(Operation.INIT, Kind.MEMBERS, "INIT"),
             new Form(Operation.CREATE_GROUP, Kind.PLACE, "CREATE"),
             new Form(Operation.JOIN_GROUP, Kind.PLACE, "JOIN"),
             new Form(Operation.START_GROUP, Kind.PLACE, "START"),

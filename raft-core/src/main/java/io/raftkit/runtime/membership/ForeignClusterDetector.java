@@ -271,7 +271,6 @@ public final class ForeignClusterDetector {
             return danger + "Keep one, and let the servers of the other join it without data"
                     + " (docs/operations/MEMBERS.md)";
         }
-        return danger
-                + "Run 'raftkit host clean HOST' for each host that has returned (docs/operations/RECOVERY.md)";
+        return danger + "Run 'raftkit host clean HOST' for each host that has returned (docs/operations/RECOVERY.md)";
     }
 }

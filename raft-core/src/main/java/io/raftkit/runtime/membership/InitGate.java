@@ -49,6 +49,7 @@ public final class InitGate {
     private final Lifecycle lifecycle;
     private final EventLoop disk;
     private final @Nullable InitFile file;
+    private final boolean wasEmpty;
 
     /** The members whose proposal was removed. Their stores are empty, and they have heard from all members. */
     private final Set<NodeId> emptyMembers = ConcurrentHashMap.newKeySet();
@@ -70,7 +71,8 @@ public final class InitGate {
         this.lifecycle = lifecycle;
         this.disk = loops.disk();
         this.file = settings.limits().isShared() ? null : InitFile.of(store).orElse(null);
-        this.isClosed = store.isDurable() && log.lastIndex() == 0 && log.former() == null && needsInit(settings);
+        this.wasEmpty = log.lastIndex() == 0;
+        this.isClosed = store.isDurable() && wasEmpty && log.former() == null && needsInit(settings);
     }
 
     /** A replica on a host needs none: somebody has created its group, and a host with an empty disk has no groups. */
@@ -82,57 +84,63 @@ public final class InitGate {
                 && !settings.members().stream().map(Endpoint::address).allMatch(InitGate::isLoopback);
     }
 
-    static boolean isLoopback(String address) {
+    private static boolean isLoopback(String address) {
         return LOOPBACK.matcher(address).matches();
     }
 
     /** Reports the wait, and watches the {@link InitFile}. Called once the node has connected to its members. */
-    public void start() {
+    public synchronized void start() {
         if (file != null && file.exists()) {
             open();
         }
         if (isWaiting()) {
             String reason = reason();
+            availability.awaitsInit(reason);
             LOG.warn("{} {}", settings, reason);
-            watchFile();
         }
         if (file != null) {
-            var unused = peers.configured().thenRun(() -> disk.execute(lifecycle.guard(this::deleteFile)));
+            watch(file);
+            deleteOnceBegun(file);
         }
     }
 
     private String reason() {
-        String command = file == null ? "call RaftNode.init() or run 'raftkit init'" : "run '" + file.command() + "'";
+        String step = file == null
+                ? "call RaftNode.init(), or run 'raftkit init' with a port of this node"
+                : "run '" + file.command() + "' on this machine (it only creates the empty file " + file.path() + ")";
         return "has an empty log, and waits for its cluster. If the cluster has run before, check that the disks of"
-                + " its members are mounted. If it is new, start all of " + settings.members() + ", and " + command
-                + " once, on one member";
+                + " its members are mounted. If it is new, start all of " + settings.members()
+                + ". Then, for one member only, "
+                + step;
     }
 
-    private void watchFile() {
-        if (file != null && isWaiting()) {
+    private void watch(InitFile file) {
+        if (isWaiting()) {
             disk.schedule(settings.config().heartbeatInterval().toNanos(), lifecycle.guard(() -> {
                 if (file.exists()) {
                     open();
                 }
-                watchFile();
+                watch(file);
             }));
         }
     }
 
     /** A file that stayed would let the node begin a second cluster after the loss of its log. */
-    private void deleteFile() {
+    private void deleteOnceBegun(InitFile file) {
+        var unused = peers.configured().thenRun(() -> disk.execute(lifecycle.guard(() -> delete(file))));
+    }
+
+    private void delete(InitFile file) {
         try {
-            if (file != null) {
-                file.delete();
-            }
+            file.delete();
         } catch (IOException e) {
-            LOG.warn("{} cannot delete {}. Delete it, or it counts again: {}", settings, InitFile.NAME, e.toString());
+            LOG.warn("{} cannot delete {}. Delete it, or it counts again: {}", settings, file.path(), e.toString());
         }
     }
 
     /** See {@code RaftNode.init}. */
     public boolean init() {
-        if (settings.neverBootstraps() && peers.cluster().equals(ClusterId.NONE)) {
+        if (settings.neverBootstraps() && wasEmpty && peers.cluster().equals(ClusterId.NONE)) {
             throw new InvalidRequestException(
                     settings + " begins no cluster, because neverBootstrap is set: restart all members without it");
         }
@@ -144,6 +152,7 @@ public final class InitGate {
             return false;
         }
         isClosed = false;
+        availability.awaitsInit(null);
         LOG.info("{} is initialized: the cluster begins once all of {} are connected", settings, settings.members());
         return true;
     }

@@ -53,6 +53,7 @@ final class LiveDemo implements LiveCluster, AutoCloseable {
     private void start(String id) {
         Path home = directory.resolve(id);
         RaftNode node = RaftNode.builder()
+                .autoInit()
                 .id(NodeId.of(id))
                 .members(IDS.stream().map(each -> each + "=" + each).toArray(String[]::new))
                 .stateMachine(new KeyValueStore())

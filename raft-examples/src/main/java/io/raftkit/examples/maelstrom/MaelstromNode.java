@@ -102,6 +102,7 @@ final class MaelstromNode implements AutoCloseable {
             members.add(new Endpoint(NodeId.of(id.asText()), "stdio:" + id.asText()));
         }
         RaftNode created = RaftNode.builder()
+                .autoInit()
                 .id(self)
                 .members(members)
                 .stateMachine(new KeyValueStore())

@@ -48,7 +48,7 @@ public final class NodeRoutes {
                         "/metrics",
                         () -> meters.get().scrape()),
                 node::snapshot,
-                new BackupRoute(node.administration(), changes, backups),
+                new BackupRoute(node.administration(), new InitRoute(node, changes), backups),
                 next);
     }
 }

@@ -70,6 +70,9 @@ public record ApplicationSpec(
             given.node().neverBootstrap();
             ofGroup.add(GroupBuilder::neverBootstrap);
         }
+        if (given.get(Settings.AUTO_INIT)) {
+            given.node().autoInit();
+        }
         Consumer<GroupBuilder> defaults = group -> ofGroup.forEach(setter -> setter.accept(group));
         return new ApplicationSpec(
                 given.has(Settings.GROUPS) ? groups(given, name, defaults, neverBootstraps) : standalone(given),

@@ -208,6 +208,9 @@ final class ServerCluster implements AutoCloseable {
         all.add("--election-timeout=" + electionTimeouts.getOrDefault(id, ELECTION_TIMEOUT));
         all.add("--heartbeat-interval=" + HEARTBEAT_INTERVAL);
         Path hosts = directory.resolve("hosts");
+        if (Files.exists(hosts)) {
+            all.add("--auto-init"); // a host name counts as another machine
+        }
         return ServerProcess.start(
                 output, Files.exists(hosts) ? List.of("-Djdk.net.hosts.file=" + hosts) : List.of(), all);
     }

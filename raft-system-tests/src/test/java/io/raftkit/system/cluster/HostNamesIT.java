@@ -106,6 +106,7 @@ class HostNamesIT {
 
     private static RaftServerBuilder server(String id, String... members) {
         return RaftServer.builder()
+                .autoInit()
                 .id(id)
                 .members(members)
                 .directory(Path.of(id))

@@ -84,6 +84,7 @@ class SeveralAddressesIT {
 
     private static RaftServerBuilder server(String id, String... members) {
         return RaftServer.builder()
+                .autoInit()
                 .id(id)
                 .members(members)
                 .directory(Path.of(id))

@@ -42,6 +42,11 @@ class ServerManifestIT {
 
             pods.publish(Pods.ALL);
             start(pods, 1);
+            pods.awaitProbes(1, port, "startup", "liveness");
+            assertThat(pods.get(1, "/health/serving").body()).contains("raftkit init --data ");
+            String data = pods.mount(0, "data").toString();
+            assertThat(io.raftkit.cli.Main.commandLine().execute("init", "--data", data))
+                    .isZero();
             for (int pod : Pods.ALL) {
                 pods.awaitProbes(pod, port, "startup", "liveness", "readiness");
                 assertThat(pods.get(pod, "/status").body()).contains("\"risks\":[]");

@@ -183,6 +183,8 @@ class SpringSampleIT {
                         "--raftkit.coordination.listen=" + pods.address(pod) + ":" + pods.raftPort,
                         "--raftkit.coordination.directory=" + pods.mount(pod, "data"));
             }
+            pods.awaitProbes(0, "8080", "startup", "liveness");
+            Files.createFile(pods.mount(0, "data").resolve(".init")); // as in the guide
             for (int pod : Pods.ALL) {
                 pods.awaitProbes(pod, "8080", "startup", "liveness", "readiness");
                 Eventually.holds(

@@ -85,6 +85,7 @@ final class Site implements AutoCloseable {
             return;
         }
         RaftNode node = RaftNode.builder()
+                .autoInit()
                 .id(NodeId.of(id))
                 .members(members)
                 .stateMachine(machine)

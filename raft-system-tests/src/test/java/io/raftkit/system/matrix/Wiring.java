@@ -19,6 +19,7 @@ enum Wiring {
         @Override
         RaftNode build(Cell cell, Host host, StateMachine machine, NodeOptions options) {
             RaftNodeBuilder builder = RaftNode.builder()
+                    .autoInit()
                     .id(options.id())
                     .members(options.members())
                     .stateMachine(machine)

@@ -104,7 +104,6 @@ class ArchitectureTest {
     private static final Map<String, Integer> LONG_CONSTRUCTORS = Map.of(
             "io.raftkit.bench.compare.measurement.Measurement", 18,
             "io.raftkit.coordination.spring.CoordinationProperties", 30,
-            "io.raftkit.runtime.MessageDispatcher", 16,
             "io.raftkit.runtime.node.NodeSettings", 16);
 
     @ParameterizedTest

@@ -111,6 +111,7 @@ final class Testbed {
         List<Work> states = groups().mapToObj(group -> new Work()).toList();
         if (!platform.hasHosts()) {
             RaftNode node = RaftNode.builder()
+                    .autoInit()
                     .id(id)
                     .members(members)
                     .log(disk.newLog())

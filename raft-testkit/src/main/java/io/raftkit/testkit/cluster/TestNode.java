@@ -47,7 +47,7 @@ final class TestNode<S> {
             throw new IllegalStateException(id + " still runs: crash or stop it before you restart it");
         }
         end();
-        RaftNodeBuilder builder = RaftNode.builder().id(id).members(members);
+        RaftNodeBuilder builder = RaftNode.builder().id(id).members(members).autoInit();
         NodeRun<S> started = NodeRun.start(id, random == null ? builder : builder.random(random), recipe, isolated);
         run = started;
         return started.node();

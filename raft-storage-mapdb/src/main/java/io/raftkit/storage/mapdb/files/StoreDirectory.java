@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.SYNC;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.raftkit.damage.InitFile;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.Incarnation;
 import io.raftkit.spi.DurableFiles;
@@ -180,6 +181,7 @@ public record StoreDirectory(Path path) {
             return files.map(file -> file.getFileName().toString())
                     .filter(name -> !name.equals("lost+found") && !name.startsWith(ASIDE))
                     .filter(name -> !name.startsWith("note-") && !name.startsWith("disputed-"))
+                    .filter(name -> !name.startsWith(InitFile.NAME))
                     .sorted()
                     .toList();
         }

@@ -84,11 +84,11 @@ public final class ClusterBootstrap {
     RaftNodeBuilder builder(SimulatedNode node) {
         List<Endpoint> wrong = wrongLists.get(node.id());
         if (wrong != null && !isBootstrapped()) {
-            return RaftNode.builder().id(node.id()).members(wrong);
+            return RaftNode.builder().id(node.id()).members(wrong).autoInit();
         }
         SortedMap<NodeId, Endpoint> known = known(node);
         if (node.joinAs() == null) {
-            return RaftNode.builder().id(node.id()).members(known.values());
+            return RaftNode.builder().id(node.id()).members(known.values()).autoInit();
         }
         Endpoint self = Objects.requireNonNull(known.remove(node.id()));
         Endpoint[] others = known.values().toArray(Endpoint[]::new);

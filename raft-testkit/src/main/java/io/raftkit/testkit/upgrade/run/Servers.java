@@ -142,7 +142,7 @@ final class Servers implements AutoCloseable {
         String name = Server.name(id, deployment);
         Endpoint[] founders = FOUNDERS.stream().map(Servers::endpoint).toArray(Endpoint[]::new);
         RaftNodeBuilder builder = FOUNDERS.contains(id)
-                ? RaftNode.builder().id(id).members(List.of(founders))
+                ? RaftNode.builder().id(id).members(List.of(founders)).autoInit()
                 : RaftNode.builder().id(id).join(endpoint(id), founders);
         try {
             StateMachine machine = deployment.version().machines().apply(directory + "/" + id);
