@@ -6,10 +6,8 @@ import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
 /**
  * The checks before a replica is created. Requests to other hosts time out, so an unreachable host delays a check only
@@ -51,18 +49,10 @@ final class GroupRules {
         }
     }
 
-    /**
-     * Refuses to create a group while a host that shares groups with this one is down, because it may have a group of
-     * that name. A host that is connected but refuses the question does not count: it would never answer.
-     */
-    static void requireAnswers(GroupId group, Outcomes found, Supplier<List<NodeId>> unconnected) {
-        List<NodeId> silent = found.failed().entrySet().stream()
-                .filter(each -> FailureCode.of(each.getValue()) != FailureCode.NO_GROUP)
-                .map(Map.Entry::getKey)
-                .filter(host -> unconnected.get().contains(host))
-                .toList();
-        if (!silent.isEmpty()) {
-            throw FailureCode.UNAVAILABLE.failure("no answer from " + silent + ", where a group " + group
+    /** Refuses to create a group while other hosts are down, because they may have a group of that name. */
+    static void requireNoneDown(GroupId group, List<NodeId> down) {
+        if (!down.isEmpty()) {
+            throw FailureCode.UNAVAILABLE.failure("no answer from " + down + ", where a group " + group
                     + " may exist: repeat this when they answer, replace them, or run 'raftkit group create "
                     + group + " --replicas N --without HOST'");
         }

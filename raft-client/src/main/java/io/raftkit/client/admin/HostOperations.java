@@ -189,6 +189,15 @@ public final class HostOperations {
         return List.copyOf(peers);
     }
 
+    /** The unconnected members of groups that have begun. The hosts of a new group may still be connecting. */
+    private List<NodeId> down() {
+        return unconnected().stream()
+                .filter(peer -> host.stored().stream()
+                        .flatMap(group -> host.node(group).stream())
+                        .anyMatch(node -> node.status().configuration().concerns(peer)))
+                .toList();
+    }
+
     /** Runs a step of a job. */
     public CompletableFuture<Void> run(Step step) {
         if (step instanceof Step.Create create) {
@@ -208,7 +217,9 @@ public final class HostOperations {
         List<NodeId> strangers = host.isStored(group) ? List.of() : GroupRules.except(others.known(), ids);
         CompletableFuture<?> check = GroupRules.find(group, strangers, others).thenAccept(found -> {
             GroupRules.requireFreeName(group, ids, found);
-            GroupRules.requireAnswers(group, found, this::unconnected);
+            if (!host.isStored(group)) {
+                GroupRules.requireNoneDown(group, GroupRules.except(down(), ids));
+            }
         });
         return workers.run(group, check, () -> {
                     RaftNode node = host.node(group)

@@ -82,7 +82,7 @@ record HostsOverHttp(HostView view, OtherServers others, HostOperations operatio
     @Override
     public CompletableFuture<?> create(NodeId host, GroupId group, List<Endpoint> members) {
         if (isSelf(host)) {
-            return operations.create(group, members, this);
+            return operations.create(group, members, OtherHosts.NONE); // WholeGroups has asked the other hosts
         }
         byte[] body = Json.write(
                 Map.of("members", members.stream().map(Endpoint::toString).toList()));
