@@ -3,6 +3,7 @@ package io.raftkit.store;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
 import io.raftkit.spi.BlockingLog;
+import io.raftkit.spi.DiskListener;
 import io.raftkit.spi.Verifiable;
 import java.io.IOException;
 import java.util.Map;
@@ -42,6 +43,9 @@ public interface SharedDisk extends LogSpace, IdleMark, Verifiable {
     /** The log of a group; null if there is none. Called on any thread, at any time. */
     @Nullable
     BlockingLog replica(GroupId group);
+
+    /** Calls {@link DiskListener#droppedCorruptWrite} if that applies to the group. From any thread. */
+    default void reportDroppedWrite(GroupId group, DiskListener listener) {}
 
     /** Durably creates replicas for groups that have none, with one sync. */
     void create(Map<GroupId, Incarnation> created) throws IOException;

@@ -210,6 +210,7 @@ public final class SharedStore implements RiskSource {
     /** Subscribes a recovered replica to reports about the disk. Throws if the store has failed or is closed. */
     void recovered(SharedView view) {
         checkUsable();
+        disk.reportDroppedWrite(view.group, view.listener());
         reports.opened(view);
         if (reports.add(view)) {
             host.disk().execute(callbacks::run);

@@ -106,5 +106,6 @@ final class Opening {
         if (random.nextBoolean()) {
             explored.command("split");
         }
+        explored.command("rollcall");
     }
 }

@@ -13,6 +13,7 @@ import java.util.Map;
  * @param isHosted whether the servers get the heartbeats of hosts
  * @param splitsEntries whether an AppendEntries has at most one entry
  * @param isStrict whether {@link HistoryInvariants} are checked
+ * @param distrustsLogs whether servers begin with a roll call, as nodes do
  * @param clockRates the speed of each named server's clock, if all clocks advance together; otherwise empty
  */
 record ScriptSettings(
@@ -22,6 +23,7 @@ record ScriptSettings(
         boolean isHosted,
         boolean splitsEntries,
         boolean isStrict,
+        boolean distrustsLogs,
         Map<NodeId, Double> clockRates) {
     long electionTimeout() {
         return core.config().electionTimeout().toNanos();

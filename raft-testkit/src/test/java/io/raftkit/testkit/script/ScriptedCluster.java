@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  *   clocks n1 0.96 n2 1    all clocks advance together, those of the named servers at these rates
  *   spares 3               the leader keeps 3 voters, and replaces one after two election timeouts of silence
  *   rejoin                 removed servers ask to join again
+ *   rollcall               a server that starts with entries distrusts its log, as a node does
  *   levels                 all servers support the newest feature level
  *   hosts                  the servers run on hosts, whose heartbeats reach the other servers of the latest "run"
  *   split                  each entry is sent in an AppendEntries of its own
@@ -77,6 +78,8 @@ import org.jspecify.annotations.Nullable;
  *                          the same, but n1 asks them to add it, if its disk is empty
  *   wipe n1                replaces the disk of a crashed server with an empty one
  *   wipe n1 log            the same, but its snapshot stays
+ *   lose n1                the disk of a crashed server loses its last entry without a trace, as an old copy does
+ *   lose n1 corrupt        the same, but the disk reports a corrupt last write
  *   fails n1 deliver n1    runs the command after n1, which must stop n1 because it violates an invariant
  *   status n1              prints the state of n1
  * </pre>

@@ -278,6 +278,11 @@ final class ScriptedDisk {
         crash();
     }
 
+    void loseLastEntry() {
+        durable.entries.remove(durable.entries.size() - 1);
+        crash();
+    }
+
     /** Drops all writes and received snapshots that are not durable. */
     void crash() {
         waiting.clear();

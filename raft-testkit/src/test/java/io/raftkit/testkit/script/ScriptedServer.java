@@ -70,6 +70,9 @@ final class ScriptedServer {
     /** The changes of members and leader that this process has not answered. */
     private int openRequests;
 
+    /** Whether the disk has reported a corrupt last write, and the core has not trusted its log since. */
+    private boolean hasDroppedWrite;
+
     private boolean mayFail;
     private long now = START;
 
@@ -112,6 +115,9 @@ final class ScriptedServer {
             cluster.print(() -> id + " does not start: " + e.getMessage());
             return;
         }
+        if (settings.distrustsLogs()) {
+            core.distrustLog(hasDroppedWrite);
+        }
         status = core.status(0);
         driver.starting();
         step(new Input.Tick());
@@ -128,6 +134,7 @@ final class ScriptedServer {
     }
 
     private void stop() {
+        hasDroppedWrite &= core == null || !core.trustsLog();
         core = null;
         isHung = false;
         openRequests = 0;
@@ -142,6 +149,15 @@ final class ScriptedServer {
         disk.wipe(onlyLog);
         driver.wiped();
         cluster.wiped(id);
+    }
+
+    /** Removes the last durable entry of a crashed server. With {@code isNoticed}, the disk reports it as corrupt. */
+    void loseLastEntry(boolean isNoticed) {
+        if (isUp()) {
+            throw new IllegalStateException(id + " has not crashed");
+        }
+        disk.loseLastEntry();
+        hasDroppedWrite |= isNoticed;
     }
 
     boolean isUp() {

@@ -73,6 +73,7 @@ final class ServerCommands {
         verbs.put("congest", words -> servers.named(words.get(0)).step(new Input.Congested(servers.id(words.get(1)))));
         verbs.put("crash", this::crash);
         verbs.put("wipe", this::wipe);
+        verbs.put("lose", words -> servers.named(words.get(0)).loseLastEntry(words.contains("corrupt")));
         verbs.put("status", words -> servers.named(words).forEach(server -> transcript.print(server.describe())));
         verbs.put("restart", this::restart);
         verbs.put("new", this::start);

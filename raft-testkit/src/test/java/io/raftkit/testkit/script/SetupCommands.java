@@ -52,7 +52,7 @@ final class SetupCommands {
         verbs.put("seed", words -> seed = Long.parseLong(words.get(0)));
         verbs.put("spares", words -> keepVoters = Integer.parseInt(words.get(0)));
         verbs.put("clocks", this::clocks);
-        for (String name : List.of("levels", "hosts", "rejoin", "split", "strict")) {
+        for (String name : List.of("levels", "hosts", "rejoin", "split", "strict", "rollcall")) {
             verbs.put(name, words -> switches.add(name));
         }
         return verbs;
@@ -80,6 +80,7 @@ final class SetupCommands {
                 switches.contains("hosts"),
                 switches.contains("split"),
                 switches.contains("strict"),
+                switches.contains("rollcall"),
                 clockRates);
     }
 

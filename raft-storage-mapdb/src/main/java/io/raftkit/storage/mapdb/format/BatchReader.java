@@ -11,6 +11,7 @@ import io.raftkit.storage.mapdb.segment.SegmentFrame;
 import io.raftkit.storage.mapdb.segment.SegmentKind;
 import io.raftkit.storage.mapdb.segment.SegmentSearch;
 import io.raftkit.storage.mapdb.segment.SegmentWriter;
+import io.raftkit.storage.mapdb.segment.Stamp;
 import io.raftkit.storage.mapdb.segment.Tail;
 import io.raftkit.storage.mapdb.segment.Window;
 import java.util.ArrayList;
@@ -78,7 +79,14 @@ public final class BatchReader {
 
     /** See {@link Tail#find}. */
     public Tail tail(long offset, Chain last, long marked) {
-        return Tail.find(search, offset, last, marked);
+        return Tail.find(search, offset, last, marked, () -> hasFlippedBit(offset));
+    }
+
+    private boolean hasFlippedBit(long offset) {
+        return head(offset)
+                .map(head -> window.read(offset + head.headerBytes(), head.length() - head.headerBytes() - Stamp.BYTES))
+                .filter(records -> FlippedBit.isIn(records, checksum.salt()))
+                .isPresent();
     }
 
     /**

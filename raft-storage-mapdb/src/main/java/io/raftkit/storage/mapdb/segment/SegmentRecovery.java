@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
  * <p>A batch is written only after the one before it is durable. So a torn write is always the last one in the active
  * segment. It was never acknowledged, and recovery removes it. If the {@link Tail} shows that an invalid batch had been
  * durable, it is damaged: recovery refuses the log without changes. It also refuses a log that ends with a sealed
- * segment, because the next segment was durable before the seal.
+ * segment, because the next segment was durable before the seal. A last batch that only looks corrupt is removed too,
+ * and recorded as a {@link DroppedWrite}.
  */
 public final class SegmentRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentRecovery.class);
@@ -203,16 +204,22 @@ public final class SegmentRecovery {
         }
     }
 
-    private void clearTornWrite(SegmentFile active, Tail torn) {
+    private void clearTornWrite(SegmentFile active, Tail torn) throws IOException {
+        if (torn.looksCorrupt()) {
+            DroppedWrite.record(directory);
+        }
         if (torn.bytes() > 0) {
             LOG.warn(
-                    "{}/{}: overwrote {} bytes with zeros at offset {} of {}: a write that a crash interrupted before"
-                            + " it was acknowledged",
+                    "{}/{}: overwrote {} bytes with zeros at offset {} of {}: {}",
                     identity.group(),
                     identity.node(),
                     torn.bytes(),
                     torn.offset(),
-                    active.path());
+                    active.path(),
+                    torn.looksCorrupt()
+                            ? "the last write, which is complete but corrupt, and may have been acknowledged. This"
+                                    + " server waits for the other voters before it votes. Check the disk"
+                            : "a write that a crash interrupted before it was acknowledged");
             torn.erase(active.volume());
         }
     }

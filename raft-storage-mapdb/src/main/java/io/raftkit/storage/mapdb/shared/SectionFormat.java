@@ -12,6 +12,7 @@ import io.raftkit.model.LogId;
 import io.raftkit.storage.mapdb.format.Batch;
 import io.raftkit.storage.mapdb.format.BatchEncoder;
 import io.raftkit.storage.mapdb.format.BatchFormat;
+import io.raftkit.storage.mapdb.format.FlippedBit;
 import io.raftkit.storage.mapdb.format.HardStateFormat;
 import io.raftkit.storage.mapdb.segment.Stamp;
 import java.nio.ByteBuffer;
@@ -130,6 +131,23 @@ final class SectionFormat {
         source.position(at + length);
         Batch change = new Batch(after, (flags & RESET) != 0, hardState, entries);
         return new Decoded(new Section(replica, KINDS.get(flags & KIND), change, state), length);
+    }
+
+    /** Whether one of these unverified sections has a {@link FlippedBit}. */
+    static boolean hasFlippedBit(Bytes sections, int segmentSalt) {
+        for (int at = 0; at + HARD_STATE_AT <= sections.length(); ) {
+            int from = at + (sections.at(at + HEADER_LENGTH_AT) & 0xff);
+            int length = sections.intAt(at + RECORDS_LENGTH_AT);
+            if (from < at + HARD_STATE_AT || length < 0 || length > sections.length() - from) {
+                return false;
+            }
+            if (FlippedBit.isIn(
+                    sections.slice(from, length), salt(segmentSalt, sections.intAt(at) & Integer.MAX_VALUE))) {
+                return true;
+            }
+            at = from + length;
+        }
+        return false;
     }
 
     private static Section.State state(ByteBuffer source) {

@@ -80,6 +80,13 @@ record SharedBatch(int length, Chain previous, Chain chain, int replicas, List<S
         }
     }
 
+    /** See {@link SectionFormat#hasFlippedBit}. An intact header must begin at {@code place}. */
+    static boolean hasFlippedBit(Window window, Place place) {
+        int length = window.read(place.offset(), HEADER_BYTES).intAt(Integer.BYTES);
+        Bytes sections = window.read(place.offset() + HEADER_BYTES, length - FRAME_BYTES);
+        return SectionFormat.hasFlippedBit(sections, place.segment().salt());
+    }
+
     private static SharedBatch decode(byte[] bytes, int length, Place place) throws CorruptRecordException {
         int end = length - Stamp.BYTES;
         ByteBuffer source = ByteBuffer.wrap(bytes, HEADER_BYTES, end - HEADER_BYTES);

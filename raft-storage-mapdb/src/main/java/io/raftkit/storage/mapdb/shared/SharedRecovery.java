@@ -102,7 +102,7 @@ final class SharedRecovery {
             return check(end, tail);
         }
         checkReplicas();
-        return new Result(replicas, end, new Tail(end.tail(), end.tail(), false, false, -1));
+        return new Result(replicas, end, new Tail(end.tail(), end.tail(), false, false, -1, false));
     }
 
     /** Closes the segments. */
@@ -176,7 +176,12 @@ final class SharedRecovery {
                 frame.kind(),
                 frame.chain().sequence(),
                 at -> SharedBatch.isHead(window, new Place(checksum, at)));
-        return Tail.find(search, end.tail(), end.last(), end.marked());
+        return Tail.find(
+                search,
+                end.tail(),
+                end.last(),
+                end.marked(),
+                () -> SharedBatch.hasFlippedBit(window, new Place(checksum, end.tail())));
     }
 
     private static String lost(SegmentRecovery.End end, String evidence) {

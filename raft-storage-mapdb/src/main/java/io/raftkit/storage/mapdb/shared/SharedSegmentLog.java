@@ -7,6 +7,7 @@ import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Risk;
 import io.raftkit.spi.BlockingLog;
+import io.raftkit.spi.DiskListener;
 import io.raftkit.spi.NoSpaceException;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.SharedLog;
@@ -16,6 +17,7 @@ import io.raftkit.storage.mapdb.files.Ownership;
 import io.raftkit.storage.mapdb.files.StoreDirectory;
 import io.raftkit.storage.mapdb.format.Batch;
 import io.raftkit.storage.mapdb.segment.ActiveSegment;
+import io.raftkit.storage.mapdb.segment.DroppedWrite;
 import io.raftkit.storage.mapdb.segment.SegmentFiles;
 import io.raftkit.store.SharedDisk;
 import java.io.IOException;
@@ -41,6 +43,7 @@ public final class SharedSegmentLog implements SharedDisk, RiskSource {
     private final SegmentFiles files;
     private final Replicas replicas;
     private final SharedWriter writer;
+    private final DroppedWrite dropped;
     private final Map<GroupId, ReplicaLog> logs = new ConcurrentHashMap<>();
     private @Nullable Reclaimer reclaimer;
 
@@ -52,13 +55,15 @@ public final class SharedSegmentLog implements SharedDisk, RiskSource {
     private boolean isRefusing;
 
     private SharedSegmentLog(
-            NodeId host, MapDbOptions options, SegmentFiles files, Replicas replicas, SharedWriter writer) {
-        this.host = host;
+            Ownership ownership, MapDbOptions options, SegmentFiles files, Replicas replicas, SharedWriter writer)
+            throws IOException {
+        this.host = ownership.identity().node();
         this.options = options;
         this.files = files;
         this.replicas = replicas;
         this.writer = writer;
         replicas.all().forEach(replica -> logs.put(replica.state().group(), new ReplicaLog(this, replica)));
+        this.dropped = DroppedWrite.read(ownership, logs.keySet());
     }
 
     /** Creates the {@link Ownership.Claim} that identifies a host as the owner of its log directory. */
@@ -82,7 +87,7 @@ public final class SharedSegmentLog implements SharedDisk, RiskSource {
         try {
             ActiveSegment active = new ActiveSegment(ownership, files, found.end(), nanoTime);
             SharedWriter writer = new SharedWriter(ownership, files, active, found.replicas(), options.segmentBytes());
-            return new SharedSegmentLog(ownership.identity().node(), options, files, found.replicas(), writer);
+            return new SharedSegmentLog(ownership, options, files, found.replicas(), writer);
         } catch (IOException | RuntimeException e) {
             found.replicas().segments().close();
             throw e;
@@ -121,6 +126,11 @@ public final class SharedSegmentLog implements SharedDisk, RiskSource {
     }
 
     @Override
+    public void reportDroppedWrite(GroupId group, DiskListener listener) {
+        dropped.report(group, listener);
+    }
+
+    @Override
     public void create(Map<GroupId, Incarnation> created) throws IOException {
         int first = replicas.unusedNumber();
         Batch empty = new Batch(LogId.ZERO, false, HardState.INITIAL, List.of());
@@ -147,6 +157,7 @@ public final class SharedSegmentLog implements SharedDisk, RiskSource {
         fit(SharedWriter.length(sections), false);
         writer.write(sections, logs.size() - 1);
         logs.remove(group);
+        dropped.forget(group);
         reclaimer().changed(0, bytes);
     }
 

@@ -1,0 +1,153 @@
+package io.raftkit.consensus;
+
+import io.raftkit.model.LogId;
+import io.raftkit.model.NodeId;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Keeps a restarted server from electing a leader that lacks entries which another voter still has (ADR 0069). The
+ * server cannot know that its own log is complete: its disk may be an old copy, or may have lost the last write. So
+ * until a leader has confirmed the log, the server grants pre-votes, also its own, only after it has heard all voters,
+ * and only to the best log among them.
+ *
+ * <pre>
+ *   n1  1 2 3    intact
+ *   n2  1 2      has acknowledged 3, and lost it: refuses n3, because it has not heard n1, or n1 has a better log
+ *   n3  1 2
+ * </pre>
+ *
+ * <p>A voter without a leader shows its log in its requests for pre-votes. All waits end, so a majority still elects.
+ */
+final class RollCall {
+    /** A running voter without a leader asks for pre-votes within two election timeouts. The rest is to connect. */
+    private static final double TIMEOUTS_TO_ASK = 2.5;
+
+    /** The voter with the best log may be unable to win, for example because it receives no messages. */
+    private static final int TIMEOUTS_TO_WIN = 5;
+
+    /** A host starts its groups one after another, so its heartbeats can arrive long before a replica runs. */
+    private static final int TIMEOUTS_ON_LIVE_HOST = 10;
+
+    private final Server server;
+
+    /** The latest request for a pre-vote of each voter. */
+    private final Map<NodeId, Message.RequestPreVote> requests = new TreeMap<>();
+
+    private boolean isOpen;
+    private boolean hasDroppedWrite;
+
+    /** Whether no pre-vote was granted, and no request repeated, since {@link #newsAt}. */
+    private boolean isAnswerDue;
+
+    /** When this server started, or last heard a voter for the first time. */
+    private long newsAt;
+
+    /** The commit index at the end of the roll call. */
+    private long confirmedIndex;
+
+    RollCall(Server server) {
+        this.server = server;
+    }
+
+    /** See {@link RaftCore#distrustLog}. */
+    void begin(boolean hasDroppedWrite) {
+        this.hasDroppedWrite = hasDroppedWrite;
+        isOpen = hasDroppedWrite || server.log.lastIndex() > 1; // the first entry does not come from a leader
+        newsAt = server.now();
+    }
+
+    /** Ends the roll call if this server has all entries that the leader has committed, up to one of its own term. */
+    void leaderHasCommitted(long index) {
+        if (isOpen && server.commitIndex() >= index && server.hasCommittedInItsTerm()) {
+            end();
+        }
+    }
+
+    void end() {
+        if (isOpen) {
+            isOpen = false;
+            confirmedIndex = server.commitIndex();
+            requests.clear();
+        }
+    }
+
+    /** Whether the roll call has ended, and the entries that have ended it survive a crash. */
+    boolean isSettled() {
+        return !isOpen && server.durableIndex() >= confirmedIndex;
+    }
+
+    /** Records a request for a pre-vote. */
+    void asked(NodeId from, Message.RequestPreVote request) {
+        boolean isFirst = isOpen && server.quorum().all().contains(from) && requests.put(from, request) == null;
+        if (isFirst && !from.equals(server.self)) {
+            newsAt = server.now();
+            isAnswerDue = true;
+        }
+    }
+
+    /** Records that this server has granted a pre-vote. A second one at the same moment would split the vote. */
+    void granted() {
+        isAnswerDue = false;
+    }
+
+    /** Whether a candidate whose log ends with {@code lastLog} may get a pre-vote. */
+    boolean allows(LogId lastLog) {
+        return awaitedBefore(lastLog).isEmpty();
+    }
+
+    /** The voters that must be heard, or get their chance to win, before a log with this end may get a pre-vote. */
+    List<NodeId> awaitedBefore(LogId lastLog) {
+        if (!isOpen) {
+            return List.of();
+        }
+        return server.quorum().all().stream()
+                .filter(voter -> server.now() < awaitedUntil(voter, lastLog))
+                .toList();
+    }
+
+    private long awaitedUntil(NodeId voter, LogId lastLog) {
+        Message.RequestPreVote request = requests.get(voter);
+        if (voter.equals(server.self) || (request != null && request.lastLog().compareTo(lastLog) <= 0)) {
+            return newsAt;
+        }
+        double timeouts = request == null ? TIMEOUTS_TO_ASK : TIMEOUTS_TO_WIN;
+        long usual = (long)
+                ((server.quiescence.isBeating(voter) ? TIMEOUTS_ON_LIVE_HOST : timeouts) * server.electionTimeout());
+        long untilLost = server.settings.memberPolicy().replaceAfter().toNanos();
+        return newsAt + (hasDroppedWrite ? Math.max(usual, untilLost) : usual);
+    }
+
+    /** When the wait ends for the best request, so that {@link #takeBestRequest} is due. */
+    long deadline() {
+        if (!isOpen || !isAnswerDue) {
+            return Long.MAX_VALUE;
+        }
+        LogId best = bestRequest().getValue().lastLog();
+        return server.quorum().all().stream()
+                .mapToLong(voter -> awaitedUntil(voter, best))
+                .max()
+                .orElse(newsAt);
+    }
+
+    /**
+     * The request to handle again, as if the network had repeated it. Its sender would otherwise ask again only after
+     * another election timeout. Among equal logs, all servers choose the same sender.
+     */
+    Input takeBestRequest() {
+        isAnswerDue = false;
+        Map.Entry<NodeId, Message.RequestPreVote> best = bestRequest();
+        return new Input.Receive(best.getKey(), best.getValue());
+    }
+
+    private Map.Entry<NodeId, Message.RequestPreVote> bestRequest() {
+        return Collections.max(
+                requests.entrySet(),
+                Map.Entry.<NodeId, Message.RequestPreVote>comparingByValue(
+                                Comparator.comparing(Message.RequestPreVote::lastLog))
+                        .thenComparing(Map.Entry.comparingByKey()));
+    }
+}
