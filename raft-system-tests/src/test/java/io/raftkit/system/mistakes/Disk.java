@@ -80,10 +80,9 @@ final class Disk {
     }
 
     void deleteDisputedStates() throws IOException {
-        for (Path file : files("")) {
-            if (file.getFileName().toString().startsWith("disputed-")) {
-                Files.delete(file);
-            }
+        for (String part : List.of("snapshots", "log")) {
+            Files.deleteIfExists(path.resolve(part).resolve("disputed-1.backup"));
+            Files.deleteIfExists(path.resolve(part).resolve("disputed-2.backup"));
         }
     }
 
