@@ -83,12 +83,15 @@ class OfflineCommandsTest {
         Backups.restore(snapshot("host:1"), data, new Endpoint(ID, "host:2"), (done, total) -> {});
         Files.delete(data.resolve("owner"));
         assertThat(Tool.run("storage", "verify", "--data", data).output()).contains("log of node east-1", "sound");
-        assertThat(Tool.run("recover", "--data", data).output()).contains("node east-1, term 3, last entry 900@3");
+        assertThat(Tool.run("recover", "--data", data).output())
+                .containsPattern("node east-1, term 3, last entry \\d{4}000000900@3");
         assertThat(data.resolve("owner")).doesNotExist();
 
         Files.move(data.resolve("snapshots"), directory.resolve("elsewhere"));
         Tool refused = Tool.run("recover", "--data", data, "--yes");
-        assertThat(refused.output()).contains("begins after entry 900@3", "--state");
+        assertThat(refused.output())
+                .containsPattern("begins after entry \\d{4}000000900@3")
+                .contains("--state");
         assertThat(refused.exitCode()).isEqualTo(1);
     }
 

@@ -1,6 +1,7 @@
 package io.raftkit.client.jobs;
 
 import io.raftkit.deployment.ReplicaFacts;
+import io.raftkit.deployment.SkippedIndexes;
 import io.raftkit.deployment.Step;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
@@ -137,7 +138,7 @@ record SameNameClusters(GroupId name, List<SurveyedGroup> all, UnderReplicatedGr
             return false;
         }
         LogId last = Objects.requireNonNullElse(old.lastCommand(), new LogId(old.lastTerm(), own.lastIndex()));
-        return last.index() > leader.configurationIndex() || last.term() >= leader.term();
+        return SkippedIndexes.distance(last.index(), leader.configurationIndex()) < 0 || last.term() >= leader.term();
     }
 
     void checkPlacement(List<NodeId> voters, int wanted, Planner planner, Plan plan) {

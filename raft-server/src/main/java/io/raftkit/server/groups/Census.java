@@ -2,6 +2,7 @@ package io.raftkit.server.groups;
 
 import io.raftkit.RaftHost;
 import io.raftkit.RaftNode;
+import io.raftkit.deployment.SkippedIndexes;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
@@ -105,7 +106,7 @@ final class Census {
             return;
         }
         leaders += status.isLeader() ? 1 : 0;
-        applied += status.lastApplied();
+        applied += SkippedIndexes.counter(status.lastApplied());
         List<Endpoint> members = row.members();
         double share = 1.0 / Math.max(1, members.size() - row.missing().size());
         shareOfGroups += share;

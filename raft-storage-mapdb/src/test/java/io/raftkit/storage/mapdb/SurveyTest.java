@@ -101,6 +101,22 @@ class SurveyTest {
     }
 
     @Test
+    void aLostResetMayHideAGapOfIndexes() {
+        long beyond = 5_000_000_000_009L;
+        Harness log = new Harness(directory);
+        log.write(new HardState(1, null), Long.MAX_VALUE, entries(1, 1, 9));
+        log.loop.runAll();
+        Path segment = log.segments().get(0);
+        int start = Harness.tail(segment);
+        var unused = log.store().reset(new LogId(1, beyond));
+        log.loop.runAll();
+        log.appendDurably(1, beyond + 1, beyond + 2);
+        log.close();
+        Harness.overwrite(segment, start + 20, (byte) 77);
+        assertThat(survey().unreadable()).containsExactly(new Range(10, beyond));
+    }
+
+    @Test
     void entriesThatALostTruncationMayHaveReplacedAreUnreadable() {
         Harness log = new Harness(directory);
         log.write(new HardState(1, null), Long.MAX_VALUE, entries(1, 1, 9));

@@ -73,11 +73,6 @@ final class JobOracle {
         }
     }
 
-    /** A restored cluster uses indexes again. */
-    void restored() {
-        answers.clear();
-    }
-
     void receive(List<Message> messages) {
         for (Message message : messages) {
             if (message.id() > highestId) {

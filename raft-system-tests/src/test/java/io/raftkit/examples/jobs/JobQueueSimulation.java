@@ -142,7 +142,6 @@ public final class JobQueueSimulation implements LongConsumer {
             settle("after the backup", 500);
             hosts.forEach(JobHost::crash);
             pass(60_000);
-            oracle.restored();
             addHost("d").restore(backup);
             take(100);
             settle("after the restore", 500);

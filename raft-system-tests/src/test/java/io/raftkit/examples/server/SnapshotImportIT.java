@@ -68,7 +68,8 @@ class SnapshotImportIT {
         Endpoint self = Endpoint.parse("1=127.0.0.1:6001");
         Snapshot seeded = Backups.restore(file, data, self, (done, total) -> {});
 
-        assertThat(seeded.lastIncluded()).isEqualTo(new LogId(3, 900));
+        assertThat(seeded.lastIncluded().term()).isEqualTo(3);
+        assertThat(seeded.index()).isGreaterThan(1_000_000_000_900L);
         try (RaftNode first = node(data, RaftNode.builder().id(NodeId.of("1")).members("1=127.0.0.1:6001"))) {
             awaitLeader(first);
             assertThat(first.status().term()).isGreaterThan(3);
@@ -79,7 +80,7 @@ class SnapshotImportIT {
                     directory.resolve("joined"), RaftNode.builder().join(second, Endpoint.parse("1=127.0.0.1:6001")))) {
                 Eventually.holds(
                         "the new node to apply entries after the snapshot",
-                        () -> joined.status().lastApplied() > 900);
+                        () -> joined.status().lastApplied() > seeded.index());
                 assertThat(value(joined, "old")).isEqualTo("kept");
             }
         }

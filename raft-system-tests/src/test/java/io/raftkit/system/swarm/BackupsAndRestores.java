@@ -63,6 +63,7 @@ final class BackupsAndRestores extends Feature {
             SimulatedCluster cluster = disaster.cluster;
             cluster.note("the backup up to entry " + backup.snapshot.index() + " is restored");
             cluster.hashes().conflicting(backup.snapshot.lastIncluded(), 0);
+            cluster.hashes().allowGapAfter(backup.snapshot.lastIncluded());
             for (SimulatedNode node : cluster.nodes()) {
                 Restore.among(
                                 GroupId.DEFAULT,

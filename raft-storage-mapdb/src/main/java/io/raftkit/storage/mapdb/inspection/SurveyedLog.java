@@ -9,8 +9,9 @@ import io.raftkit.storage.mapdb.format.Batch;
 import io.raftkit.storage.mapdb.format.BatchFormat;
 import io.raftkit.storage.mapdb.format.BatchReader;
 import io.raftkit.storage.mapdb.segment.Chain;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.BitSet;
+import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -27,10 +28,9 @@ import org.jspecify.annotations.Nullable;
 public final class SurveyedLog {
     private final List<LogId> termStarts = new ArrayList<>();
 
-    /** The readable entries, by index minus {@link #origin}. */
-    private final BitSet readable = new BitSet();
+    /** The runs of readable entries, in order. Lost batches may hide a reset to a far higher index. */
+    private final Deque<Range> readable = new ArrayDeque<>();
 
-    private long origin;
     private LogId base = LogId.ZERO;
     private LogId last = LogId.ZERO;
     private HardState hardState = HardState.INITIAL;
@@ -38,7 +38,6 @@ public final class SurveyedLog {
 
     /** Begins with the first known state of the log, which then ended at {@code at}. */
     public void start(LogId at, Chain after, HardState state) {
-        origin = at.index();
         base = at;
         last = at;
         chain = after;
@@ -113,17 +112,21 @@ public final class SurveyedLog {
         readable.clear();
         termStarts.clear();
         base = at;
-        origin = at.index();
     }
 
     private void drop(long after) {
-        readable.clear(
-                (int) Math.max(0, after + 1 - origin), Math.max(readable.length(), 1 + (int) (after + 1 - origin)));
+        while (!readable.isEmpty() && readable.getLast().last() > after) {
+            Range cut = readable.removeLast();
+            if (cut.first() <= after) {
+                readable.add(new Range(cut.first(), after));
+            }
+        }
         termStarts.removeIf(start -> start.index() > after);
     }
 
     private void append(LogEntry entry) {
-        readable.set((int) (entry.index() - origin));
+        boolean continuesRun = !readable.isEmpty() && readable.getLast().last() == entry.index() - 1;
+        readable.add(new Range(continuesRun ? readable.removeLast().first() : entry.index(), entry.index()));
         note(entry.id());
     }
 
@@ -144,13 +147,15 @@ public final class SurveyedLog {
     /** The lost entries between base and last. */
     public List<Range> unreadable() {
         List<Range> ranges = new ArrayList<>();
-        int end = (int) (last.index() - origin);
-        int from = readable.nextClearBit((int) (base.index() - origin) + 1);
-        while (from <= end) {
-            int next = readable.nextSetBit(from);
-            int to = next < 0 || next > end ? end : next - 1;
-            ranges.add(new Range(origin + from, origin + to));
-            from = readable.nextClearBit(to + 1);
+        long from = base.index() + 1;
+        for (Range run : readable) {
+            if (run.first() > from) {
+                ranges.add(new Range(from, run.first() - 1));
+            }
+            from = Math.max(from, run.last() + 1);
+        }
+        if (from <= last.index()) {
+            ranges.add(new Range(from, last.index()));
         }
         return ranges;
     }

@@ -10,7 +10,18 @@ import org.jspecify.annotations.Nullable;
  * entry has exactly one.
  */
 public final class PrefixHashes {
+    /** A restored or recovered cluster skips at least so many indexes. */
+    public static final long MIN_GAP = 1_000_000_000_000L;
+
     private final Map<LogId, Long> hashes = new HashMap<>();
+
+    /** The entry that a gap of indexes may follow; null if there is none, or the end of the gap is known. */
+    private @Nullable LogId beforeGap;
+
+    /** Lets one log start far beyond this known entry, in the same term and with the same prefix hash. */
+    public void allowGapAfter(LogId last) {
+        beforeGap = last;
+    }
 
     /**
      * Records the prefix hash of an entry, unless one is known already.
@@ -43,6 +54,10 @@ public final class PrefixHashes {
     public long at(LogId id) {
         if (id.equals(LogId.ZERO)) {
             return 0;
+        }
+        if (beforeGap != null && id.term() == beforeGap.term() && id.index() - beforeGap.index() >= MIN_GAP) {
+            hashes.put(id, hashes.get(beforeGap));
+            beforeGap = null;
         }
         Long known = hashes.get(id);
         if (known == null) {
