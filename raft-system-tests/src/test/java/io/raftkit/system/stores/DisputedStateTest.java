@@ -401,6 +401,7 @@ class DisputedStateTest {
         RaftNode node = RaftNode.builder()
                 .id(NodeId.of(id))
                 .members(VirtualHosts.endpoints("n1", "n2", "n3"))
+                .autoInit()
                 .stateMachine(state(id))
                 .config(SHORT_LOG)
                 .log(setup.has("STORES") ? customLog(id) : MapDbLogStore.open(directory.resolve("log"), small))
