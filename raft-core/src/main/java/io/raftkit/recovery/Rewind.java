@@ -129,7 +129,7 @@ public final class Rewind implements AutoCloseable {
 
     /**
      * Appends the new cluster's configuration, like {@link Survivor#beginNewCluster}. Terms, timestamps and therefore
-     * fencing tokens continue above those of the discarded entries.
+     * fencing tokens continue above those of the discarded entries. The first start skips their indexes.
      *
      * @param formerTerm the last term of the former log
      * @param formerTimestamp the time of its last entry, in milliseconds since 1970

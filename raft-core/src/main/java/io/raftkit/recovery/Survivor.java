@@ -41,8 +41,9 @@ import org.jspecify.annotations.Nullable;
  * The stores of a stopped member whose cluster has lost the majority of its voters permanently.
  *
  * <p>{@link #beginNewCluster} appends a configuration to its log in which this server is the only member of a new
- * cluster. The next start applies the whole log. All other servers join with empty stores. Members of the former
- * cluster that come back are refused, because the new cluster has another id.
+ * cluster. The next start applies the whole log, and replaces it by a snapshot beyond the indexes of the former
+ * cluster. All other servers join with empty stores. Members of the former cluster that come back are refused, because
+ * the new cluster has another id.
  *
  * <pre>{@code
  * try (Survivor survivor = Survivor.open(GroupId.DEFAULT, NodeId.of("n1"), log, snapshots)) {

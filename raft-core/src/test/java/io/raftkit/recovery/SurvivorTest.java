@@ -98,8 +98,7 @@ class SurvivorTest {
         awaitText("n2", "a");
         write("b");
         awaitText("n2", "ab");
-        assertThat(cluster.node("n2").status().firstIndex())
-                .isGreaterThan(cluster.node("n1").status().firstIndex());
+        assertThat(cluster.node("n2").status().firstIndex()).isGreaterThan(1_000_000_000_000L);
     }
 
     /** The snapshot holds the configuration of the former cluster, which a new member must never adopt. */

@@ -2,6 +2,7 @@ package io.raftkit.examples.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkit.deployment.SkippedIndexes;
 import io.raftkit.examples.Main;
 import io.raftkit.fixtures.Eventually;
 import java.io.PrintWriter;
@@ -118,8 +119,8 @@ class RecoveryIT {
 
         assertThat(value(3, "before")).isEqualTo("kept");
         assertThat(cluster.get(3, "/kv/after").statusCode()).isEqualTo(404);
-        // The recovery appends the entry after the last, and the new leader another.
-        long last = cluster.status(3).path("lastIndex").asLong() - 2;
+        // The recovery appends the entry after the last, and the new leader another beyond the gap.
+        long last = SkippedIndexes.counter(cluster.status(3).path("lastIndex").asLong()) - 2;
         assertThat(printed).contains("Writes that were acknowledged after entry " + last + "@");
     }
 
@@ -139,7 +140,7 @@ class RecoveryIT {
             int wanted = kills;
             Eventually.holds(
                     "the joiner to be " + wanted + " entries far",
-                    () -> cluster.status(2).path("lastIndex").asInt() >= wanted);
+                    () -> cluster.status(2).path("lastIndex").asLong() >= wanted);
             cluster.kill(2);
             cluster.start(2);
         }

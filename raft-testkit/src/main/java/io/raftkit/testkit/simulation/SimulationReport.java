@@ -66,7 +66,7 @@ public record SimulationReport(
                 cluster.network().delivered(),
                 cluster.nodes().size(),
                 cluster.oracles().elections(),
-                cluster.oracles().committedLog().lastIndex(),
+                cluster.oracles().committedLog().size(),
                 counters.acknowledged,
                 counters.refused,
                 counters.unknown,

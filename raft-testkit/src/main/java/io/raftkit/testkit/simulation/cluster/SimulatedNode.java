@@ -226,6 +226,7 @@ public final class SimulatedNode implements Machine {
                     cluster.bootstrap().endpoint(id).address(),
                     new SplittableRandom(cluster.trace().hash()));
             cluster.hashes().addAll(disk.log());
+            cluster.hashes().allowGapAfter(disk.log().last());
             wasRecovered = true;
             cluster.note(id + " is recovered as the only member of a new cluster");
             return survivor.evidence();

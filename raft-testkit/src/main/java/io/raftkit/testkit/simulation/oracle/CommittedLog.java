@@ -11,10 +11,13 @@ import io.raftkit.testkit.simulation.observation.AppliedCommand;
 import io.raftkit.testkit.simulation.observation.LogImage;
 import io.raftkit.testkit.simulation.observation.NodeView;
 import io.raftkit.testkit.simulation.observation.Observer;
+import io.raftkit.testkit.simulation.observation.PrefixHashes;
 import io.raftkit.testkit.simulation.observation.Violation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -38,10 +41,22 @@ public final class CommittedLog implements Observer {
 
     private final List<Committed> committed = new ArrayList<>();
     private final NavigableMap<Long, Configuration> configurations = new TreeMap<>();
+
+    /**
+     * For index 0 and the end of each gap of indexes, the number of entries up to it. An index in a gap stands for the
+     * recovery before the gap.
+     */
+    private final NavigableMap<Long, Integer> origins = new TreeMap<>(Map.of(0L, 0));
+
     private final ExpectedCommands expected = new ExpectedCommands();
 
     /** The highest index that any node knows to be committed. */
     public long lastIndex() {
+        return origins.lastKey() + committed.size() - origins.lastEntry().getValue();
+    }
+
+    /** The number of committed entries. */
+    public long size() {
         return committed.size();
     }
 
@@ -67,15 +82,33 @@ public final class CommittedLog implements Observer {
 
     /** The highest index that was certainly committed before {@code term}. */
     long lastIndexBefore(long term) {
-        long index = lastIndex();
-        while (index > 0 && at(index).seenInTerm >= term) {
-            index--;
+        int count = committed.size();
+        while (count > 0 && committed.get(count - 1).seenInTerm >= term) {
+            count--;
         }
-        return index;
+        return count == 0 ? 0 : committed.get(count - 1).entry.index();
     }
 
     private Committed at(long index) {
-        return committed.get(Math.toIntExact(index - 1));
+        Map.Entry<Long, Integer> origin = Objects.requireNonNull(origins.floorEntry(index));
+        Map.Entry<Long, Integer> next = origins.higherEntry(index);
+        long count = origin.getValue() + index - origin.getKey();
+        return committed.get(Math.toIntExact(next == null ? count : Math.min(count, next.getValue())) - 1);
+    }
+
+    /** Only the entry of a recovery, a configuration that begins a term, may be followed by a gap, and only by one. */
+    @Override
+    public void reset(NodeView node, LogId lastIncluded) {
+        if (lastIncluded.index() - lastIndex() < PrefixHashes.MIN_GAP || committed.size() < 2) {
+            return;
+        }
+        LogEntry last = entry(lastIndex());
+        if (last.index() == lastIndex()
+                && last.type() == EntryType.CONFIGURATION
+                && last.term() == lastIncluded.term()
+                && last.term() > entry(last.index() - 1).term()) {
+            origins.put(lastIncluded.index(), committed.size());
+        }
     }
 
     /**

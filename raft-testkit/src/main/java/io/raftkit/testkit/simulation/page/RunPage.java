@@ -129,7 +129,7 @@ public final class RunPage {
         add(pairs, "events", cluster.time().events());
         add(pairs, "messages arrived", cluster.network().delivered());
         add(pairs, "elections won", cluster.oracles().elections());
-        add(pairs, "entries committed", cluster.oracles().committedLog().lastIndex());
+        add(pairs, "entries committed", cluster.oracles().committedLog().size());
         add(pairs, "requests answered", counters.acknowledged);
         add(pairs, "refused", counters.refused);
         add(pairs, "outcome unknown", counters.unknown);
