@@ -33,6 +33,7 @@ import java.util.stream.Stream;
  *   00000000000000000001.seg   segments, numbered without a gap
  *   damaged-*                  directories with damaged logs that were set aside
  *   note-*, disputed-*         the node's, if its snapshot store is a custom one
+ *   dropped-write              the groups that may lack a write which recovery has dropped as corrupt
  *   setting-aside              the owner of a log that is being set aside
  *   *.tmp                      unfinished files and spare segments; ignored after a crash
  * </pre>
