@@ -41,7 +41,7 @@ class InitIT {
     private void start(String id, UnaryOperator<RaftServerBuilder> settings) {
         servers.add(settings.apply(RaftServer.builder()
                         .id(id)
-                        .members("n1=memory:1", "n2=memory:2")
+                        .members("n1=host1:7000", "n2=host2:7000")
                         .transport(network.transport(NodeId.of(id)))
                         .directory(directory.resolve(id))
                         .set("segmentBytes", "256KiB")

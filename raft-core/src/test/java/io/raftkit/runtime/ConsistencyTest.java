@@ -158,7 +158,7 @@ class ConsistencyTest {
     void invalidBoundsAreRefused() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Consistency.boundedStaleness(Duration.ofSeconds(-1)))
-                .withMessageContaining("PT-1S");
+                .withMessageContaining("-1 s");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Consistency.boundedStaleness(Duration.ofSeconds(Long.MAX_VALUE)));
         assertThatIllegalArgumentException().isThrownBy(() -> Consistency.atLeast(-1));

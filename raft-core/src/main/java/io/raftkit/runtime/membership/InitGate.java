@@ -39,9 +39,12 @@ import org.slf4j.LoggerFactory;
 public final class InitGate {
     private static final Logger LOG = LoggerFactory.getLogger(InitGate.class);
 
-    /** Judges only the text: a lookup could block, and a name may resolve to loopback on one machine only. */
-    private static final Pattern LOOPBACK =
-            Pattern.compile("(?i)(|localhost|127(\\.(25[0-5]|2[0-4]\\d|1?\\d?\\d)){3}|\\[[0:]+:0*1]):\\d+");
+    /**
+     * Loopback, or the form that the examples use with a {@code MemoryNetwork}. Judges only the text: a lookup could
+     * block, and a name may resolve to loopback on one machine only.
+     */
+    private static final Pattern ON_THIS_MACHINE =
+            Pattern.compile("(?i)memory:.*|(|localhost|127(\\.(25[0-5]|2[0-4]\\d|1?\\d?\\d)){3}|\\[[0:]+:0*1]):\\d+");
 
     private final NodeSettings settings;
     private final Peers peers;
@@ -81,11 +84,11 @@ public final class InitGate {
                 && settings.joinAs() == null
                 && !settings.limits().isShared()
                 && !settings.others().isEmpty()
-                && !settings.members().stream().map(Endpoint::address).allMatch(InitGate::isLoopback);
+                && !settings.members().stream().map(Endpoint::address).allMatch(InitGate::isOnThisMachine);
     }
 
-    private static boolean isLoopback(String address) {
-        return LOOPBACK.matcher(address).matches();
+    private static boolean isOnThisMachine(String address) {
+        return ON_THIS_MACHINE.matcher(address).matches();
     }
 
     /** Reports the wait, and watches the {@link InitFile}. Called once the node has connected to its members. */

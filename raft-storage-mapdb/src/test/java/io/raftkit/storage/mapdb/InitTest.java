@@ -186,7 +186,7 @@ class InitTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {":7003", "localhost:7003", "LOCALHOST:7003", "127.0.0.3:7003", "[::1]:7003"})
+    @ValueSource(strings = {"memory:3", ":7003", "localhost:7003", "LOCALHOST:7003", "127.0.0.3:7003", "[::1]:7003"})
     void aClusterOnLoopbackBeginsByItself(String third) {
         members = new String[] {"n1=:7001", "n2=127.0.0.1:7002", "n3=" + third};
         startAll();
@@ -196,7 +196,8 @@ class InitTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"n3", "memory:3", "localhost.test:7003", "127.0.0.1.test:7003", "127.0.0.256:1", "[::11]:1"})
+            strings = {"n3", "memory.test:3", "localhost.test:7003", "127.0.0.1.test:7003", "127.0.0.256:1", "[::11]:1"
+            })
     void anAddressThatCannotBeJudgedCountsAsAnotherMachine(String third) {
         members = new String[] {"n1=:7001", "n2=127.0.0.1:7002", "n3=" + third};
         startAll();

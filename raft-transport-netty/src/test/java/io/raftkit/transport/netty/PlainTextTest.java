@@ -47,7 +47,8 @@ class PlainTextTest extends OnePeer {
         assertThat(warnings)
                 .containsExactly("n1: cannot talk to n2 at 127.0.0.1:7002: nothing is sent without TLS, because it"
                         + " is not a loopback address; configure a certificate by the option tls(..), or"
-                        + " plainText() if every host of the network is trusted");
+                        + " plainText() if every host of the network is trusted. On a command line, use --tls-cert and"
+                        + " --tls-trust, or --plain-text");
     }
 
     @Test
