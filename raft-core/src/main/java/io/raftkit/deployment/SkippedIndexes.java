@@ -30,8 +30,8 @@ public final class SkippedIndexes {
     }
 
     /**
-     * The difference {@code to - from} without the gaps between an index of a cluster and one of its successor. Across a
-     * gap, it is right only up to 500 million entries.
+     * The difference {@code to - from} without the gaps between an index of a cluster and one of its successor. Across
+     * a gap, it is right only up to 500 million entries.
      */
     public static long distance(long from, long to) {
         long difference = to - from;
