@@ -73,6 +73,9 @@ final class ApplicationUpgrades extends Feature {
         }
         boolean lacksCommand = application.second.codec().equals(Release.REMOVES_COMMAND.codec())
                 && VersionRepair.asksForRollback(failure);
+        if (lacksCommand && DivergenceRepair.cannotSaveState(replica)) {
+            swarm.operator.versions.unsaved.add(replica);
+        }
         replica.group.expect(
                 !lacksCommand
                         || !isInHealthyCluster
@@ -81,7 +84,8 @@ final class ApplicationUpgrades extends Feature {
                         || swarm.exempts(
                                 Exemption.REMOVED_COMMAND_AFTER_ALARM,
                                 stoppedWithAlarm.contains(replica)
-                                        && application.second.equals(Release.REMOVES_FEATURE)),
+                                        && (application.second.equals(Release.REMOVES_FEATURE)
+                                                || DivergenceRepair.cannotSaveState(replica))),
                 STOPS_NO_NODE,
                 () -> replica + " stops, although it has healthy peers. Version 2 has "
                         + application.second.initial().getClass().getSimpleName() + ": " + failure.getMessage());

@@ -112,10 +112,16 @@ final class DivergenceRepair {
         }
     }
 
-    /** The simulated stores have no directory for the copy of a disputed state, so a snapshot waits for a rebuild. */
+    /** The simulated stores have no directory for the copy of a disputed state, so such a node takes no snapshot. */
+    static boolean cannotSaveState(Replica replica) {
+        return replica.node()
+                .filter(node -> node.risks().toString().contains("To give up that state without a copy"))
+                .isPresent();
+    }
+
     void giveUpStateIfAdvised(Replica replica, RaftNode node) {
         NodeId leader = node.status().leader();
-        if (leader != null && node.risks().toString().contains("To give up that state without a copy")) {
+        if (leader != null && cannotSaveState(replica)) {
             swarm.world().note("the operator lets " + replica + " take the snapshot of " + leader);
             steps++;
             var unused = node.rebuildState(leader);

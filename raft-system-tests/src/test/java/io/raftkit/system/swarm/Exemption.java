@@ -42,7 +42,7 @@ public enum Exemption {
             "a member stops at a removed command, because its peers report differing results and give no snapshot",
             "reference/VERSION_RULES.md#removed-commands"),
     REMOVED_COMMAND_AFTER_ALARM(
-            "a member with an alarm saves no checkpoint, and stops at a removed command while snapshots are paused",
+            "a member with an alarm saves no checkpoint, and stops at a removed command if it can get no snapshot",
             "reference/VERSION_RULES.md#removed-commands"),
     REPLAY_OF_REMOVED_COMMAND(
             "the state of an only member is not corrupted while a release that removes a command is rolled out",

@@ -21,6 +21,9 @@ final class VersionRepair {
     /** The members that need a snapshot, and for which another member was rolled back. */
     private final Set<Replica> awaited = new HashSet<>();
 
+    /** The members that have stopped at a removed command, because they could not save their disputed state. */
+    final Set<Replica> unsaved = new HashSet<>();
+
     VersionRepair(Swarm swarm) {
         this.swarm = swarm;
     }
@@ -122,11 +125,21 @@ final class VersionRepair {
             return; // only the feature level differs
         }
         CompletableFuture<?>[] snapshots = swarm.world().groups().stream()
-                .flatMap(group -> group.node(machine).stream())
-                .map(node -> node.readIndex().handle((index, failure) -> node).thenCompose(RaftNode::snapshot))
+                .flatMap(group -> group.node(machine).stream()
+                        .map(node -> node.readIndex()
+                                .handle((index, failure) -> node)
+                                .thenCompose(same -> rebuildIfUnsaved(swarm.replica(group, machine), node))
+                                .thenCompose(RaftNode::snapshot)))
                 .toArray(CompletableFuture<?>[]::new);
         var unused = CompletableFuture.allOf(snapshots)
                 .whenComplete((done, failure) -> swarm.later(0, () -> install(machine, swarm.application.latest)));
+    }
+
+    /** The manual asks for the repair of an alarm before such an upgrade. */
+    private CompletableFuture<RaftNode> rebuildIfUnsaved(Replica replica, RaftNode node) {
+        return unsaved.remove(replica)
+                ? node.rebuildState().handle((index, failure) -> node)
+                : CompletableFuture.completedFuture(node);
     }
 
     void install(NodeId machine, int version) {

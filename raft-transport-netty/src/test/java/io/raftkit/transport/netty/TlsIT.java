@@ -248,7 +248,8 @@ class TlsIT {
                     .isInstanceOf(TransportException.class)
                     .hasMessage("cannot listen on 0.0.0.0:0 without TLS, because it is not a loopback address;"
                             + " configure a certificate by the option tls(..), or plainText() if every host of"
-                            + " the network is trusted");
+                            + " the network is trusted. On a command line, use --tls-cert and"
+                            + " --tls-trust, or --plain-text");
             allowed.start(Messages.local(N1), (from, envelope) -> {});
             assertThat(allowed.port()).isPositive();
         }
