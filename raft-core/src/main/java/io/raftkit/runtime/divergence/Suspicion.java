@@ -207,10 +207,13 @@ final class Suspicion {
 
     /**
      * Whether hashes have shown that the state differs. A difference that is older than the acceptance has outlasted
-     * it, and so was proven before a restart.
+     * it, and so was proven before a restart. An only member differs from nobody.
      */
     private boolean isProven(@Nullable Divergence open) {
-        if (open == null || !isOpen() || !hasher.isSupported()) {
+        if (open == null
+                || !isOpen()
+                || !hasher.isSupported()
+                || peers.members().isEmpty()) {
             return false;
         }
         if (open.isOutvoted()) {

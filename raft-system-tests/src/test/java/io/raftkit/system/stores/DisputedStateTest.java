@@ -202,6 +202,23 @@ class DisputedStateTest {
         assertThat(alarms("n3")).noneMatch(risk -> risk.kind() == Risk.Kind.REPLICAS_DIFFER);
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"NODE", "HOST"})
+    void theReportOfAProvenDifferenceEndsWhenNoOtherMemberIsLeft(Setup kind) throws IOException {
+        begin(kind);
+        spoil("n3");
+        acceptAllTwice();
+
+        for (String other : List.of("n1", "n2")) {
+            world.result(node("n3").administration().changeMembers(now -> now.without(NodeId.of(other))));
+            pass(10);
+        }
+        world.result(node("n3").acceptState());
+        pass(10);
+
+        assertThat(alarms("n3")).noneMatch(risk -> risk.kind() == Risk.Kind.REPLICAS_DIFFER);
+    }
+
     private void acceptAllTwice() {
         Stream.concat(IDS.stream(), IDS.stream()).forEach(id -> world.result(node(id).acceptState()));
         pass(60);
