@@ -129,6 +129,24 @@ class DeletionTest {
     }
 
     @Test
+    void removedTargetOfAMoveIsDeletedThoughNoLeaderGetsItsOrder() {
+        tap("n4").lose(message -> isPlacing("order", message));
+        List<String> members = List.of("n1", "n2", "n3");
+        members.forEach(id -> tap(id).loseTo(N4, message -> isPlacing("report", message)));
+        tap("n2").limit(N4, status("n2").lastIndex());
+        var unused = hosts.host("n1").move(A, VirtualHosts.endpoint("n4"));
+        hosts.await("the target's entry", () -> status("n2").configuration().concerns(N4));
+        hosts.loop.pass(Duration.ofSeconds(1));
+        kill("n1");
+        change(now -> now.without(N4));
+        hosts.loop.pass(Duration.ofMinutes(3)); // the leader ends the move, and forgets it
+        awaitNoticeOfRemoval("n4");
+        members.forEach(id -> tap(id).lose(message -> false));
+
+        hosts.await("the deletion", () -> !hosts.host("n4").isStored(A));
+    }
+
+    @Test
     void sourceThatInfersItsRemovalIsDeletedOnlyOnceAMemberConfirmsIt() {
         replaceN1();
         awaitNoticeOfRemoval("n1");

@@ -9,6 +9,7 @@ import io.raftkit.host.placement.PlacementMessage.State;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
+import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Suffrage;
 import java.util.HashMap;
@@ -170,11 +171,16 @@ final class ProvisionalReplicas {
             context.loop().schedule(context.timeouts(1), this::tick);
             if (hasFailed && successor != null) {
                 keep(successor);
-            } else if (replica != null && hasFailed) {
+            } else if (replica != null && (hasFailed || isRemoved(replica))) {
                 discard(replica);
             } else if (replica != null) {
                 context.sendToGroup(replica.status(), order.members(), order);
             }
+        }
+
+        /** Only a leader reports the end of a move, and a removed replica may not know the new one. */
+        private static boolean isRemoved(Replica replica) {
+            return replica.node().monitor().health().cause() == NodeHealth.Cause.REMOVED;
         }
 
         private boolean isProvisional(Replica replica) {
