@@ -152,7 +152,7 @@ class RecoveryIT {
     }
 
     @Test
-    void twoSurvivorsRecoveredByMistakeMixNoData() throws Exception {
+    void twoSurvivorsRecoveredByMistakeServeNothingUntilOneIsJoined() throws Exception {
         write(1, "common", "old");
         assertThat(value(2, "common")).isEqualTo("old");
         cluster.kill(1, 2, 3);
@@ -161,15 +161,20 @@ class RecoveryIT {
         startRecovered(1);
         startRecovered(2);
 
-        write(1, "only", "first");
-        write(2, "only", "second");
+        for (int id : new int[] {1, 2}) {
+            Eventually.holds(
+                    id + " to refuse",
+                    () -> cluster.once(id, "GET", "/kv/common").body().contains("from the same origin"));
+        }
         cluster.deleteData(3);
         cluster.join(3, 1);
         awaitVoter(3, 1);
+        Eventually.holds(
+                "1 to serve", () -> cluster.once(1, "GET", "/kv/common").statusCode() == 200);
+        write(1, "only", "first");
 
-        assertThat(value(1, "only")).isEqualTo("first");
         assertThat(value(3, "only")).isEqualTo("first");
-        assertThat(value(2, "only")).isEqualTo("second");
-        assertThat(value(2, "common")).isEqualTo("old");
+        assertThat(value(3, "common")).isEqualTo("old");
+        assertThat(cluster.once(2, "PUT", "/kv/only", "second").statusCode()).isEqualTo(503);
     }
 }
