@@ -100,9 +100,14 @@ final class Testbed {
                 () -> groups().allMatch(group -> hasLeader(group) && leaders[group] == platform.firstLeader(group)));
     }
 
+    /** An address in this process, with which a cluster begins without an init. */
+    private static String address(NodeId id) {
+        return "memory:" + id.value();
+    }
+
     private Machine start(NodeId id, SplittableRandom random) {
         String[] members = IntStream.range(0, platform.machines())
-                .mapToObj(i -> "n" + i + "=n" + i + ":7000")
+                .mapToObj(i -> "n" + i + "=" + address(NodeId.of("n" + i)))
                 .toArray(String[]::new);
         VirtualDisk disk = new VirtualDisk(time, platform, random.split());
         LocalClock clock = new LocalClock(time, 0, 0, 1, () -> 0, () -> 0);
@@ -111,7 +116,6 @@ final class Testbed {
         List<Work> states = groups().mapToObj(group -> new Work()).toList();
         if (!platform.hasHosts()) {
             RaftNode node = RaftNode.builder()
-                    .autoInit()
                     .id(id)
                     .members(members)
                     .log(disk.newLog())
@@ -125,7 +129,7 @@ final class Testbed {
         }
         RaftHost host = RaftHost.builder()
                 .id(id)
-                .address(id.value() + ":7000")
+                .address(address(id))
                 .log(new MemorySharedLog())
                 .transport(transport)
                 .loops(loops)
