@@ -57,6 +57,7 @@ final class Adversary {
             case HANG -> at(ScriptedServer::isWorking, server -> explored.command("hang", server));
             case SYNC -> at(server -> server.isUp() && (isStoring(server) || !server.isWorking()), this::sync);
             case SNAPSHOT -> at(leaderOrAny(), this::snapshot);
+            case DOWNLOAD -> download();
             case PROPOSE -> at(ScriptedServer::leads, this::propose);
             case READ -> at(leaderOrAny(), this::read);
             case TRANSFER -> at(ScriptedServer::leads, this::transfer);
@@ -305,6 +306,12 @@ final class Adversary {
                 explored.command("snapshot", server);
             }
         }
+    }
+
+    /** Completes a transfer of a snapshot. If there is none, the next ones wait for such a move. */
+    private void download() {
+        explored.any(random, server -> server.disk().isReceiving())
+                .ifPresentOrElse(server -> explored.command("download", server), () -> explored.command("stall"));
     }
 
     private void propose(ScriptedServer leader) {

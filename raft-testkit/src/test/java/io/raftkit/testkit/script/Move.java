@@ -29,6 +29,7 @@ record Move(Kind kind, long seed) {
         HANG(2),
         SYNC(2),
         SNAPSHOT(3),
+        DOWNLOAD(2),
         PROPOSE(3),
         READ(3),
         TRANSFER(2),

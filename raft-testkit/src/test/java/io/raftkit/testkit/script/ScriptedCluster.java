@@ -43,7 +43,8 @@ import org.jspecify.annotations.Nullable;
  *   levels                 all servers support the newest feature level
  *   hosts                  the servers run on hosts, whose heartbeats reach the other servers of the latest "run"
  *   split                  each entry is sent in an AppendEntries of its own
- *   strict                 also checks {@link HistoryInvariants}, which forged messages or logs would violate
+ *   strict                 also checks {@link HistoryInvariants} and {@link ReadInvariants}, which forged messages or
+ *                          logs would violate
  * </pre>
  *
  * <p>Servers. Where a command takes several, it applies to all if none is named:
@@ -63,7 +64,9 @@ import org.jspecify.annotations.Nullable;
  *   persist n1 n2          all writes of n1 and n2 become durable
  *   persist n1 1           only the oldest write of n1 becomes durable
  *   hang n1                until "resume", only "persist" makes n1's writes durable
- *   resume n1              n1's disk works again
+ *   stall n1               until "resume", only "download" completes the transfer of a snapshot to n1
+ *   download n1            the oldest transfer of a snapshot to n1 completes, whatever its log has yet to write
+ *   resume n1              n1's disk and transfers work again
  *   unfit n1               n1 should not lead, as when its state machine lags
  *   fit n1                 n1 may lead again
  *   congest n1 n2          n1 is notified that its send queue for n2 is full
@@ -159,6 +162,7 @@ final class ScriptedCluster {
     private final Map<String, Consumer<List<String>>> verbs = new HashMap<>();
     private final LivenessCommands liveness = new LivenessCommands(this, servers, networkCommands, transcript);
     private final HistoryInvariants history = new HistoryInvariants(servers);
+    private final ReadInvariants reads = new ReadInvariants(servers);
     private final Consumer<Step> observer;
     private @Nullable ScriptSettings started;
 
@@ -296,6 +300,7 @@ final class ScriptedCluster {
         }
         if (settings().isStrict()) {
             history.stepped(step, committed, settings());
+            reads.stepped(step, settings());
         }
         observer.accept(step);
     }

@@ -82,6 +82,7 @@ final class ScriptedDriver implements Effect.Visitor {
 
     @Override
     public void persist(Effect.Persist effect) {
+        LogInvariants.check(id, disk, effect);
         disk.write(effect.sequence(), effect);
         if (effect.truncateAfter() != Effect.Persist.NO_TRUNCATION) {
             say(() -> "replaces the entries after " + effect.truncateAfter() + " with "
@@ -91,6 +92,7 @@ final class ScriptedDriver implements Effect.Visitor {
 
     @Override
     public void resetLog(Effect.ResetLog effect) {
+        LogInvariants.check(id, disk, effect);
         disk.write(effect.sequence(), effect);
         say("resets its log to start after " + effect.lastIncluded());
     }
@@ -146,6 +148,7 @@ final class ScriptedDriver implements Effect.Visitor {
 
     @Override
     public void compact(Effect.Compact effect) {
+        LogInvariants.check(id, disk, effect);
         disk.compact(effect);
         say("compacts its log up to " + effect.upTo());
     }

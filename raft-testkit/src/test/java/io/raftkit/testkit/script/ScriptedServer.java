@@ -63,6 +63,7 @@ final class ScriptedServer {
     private @Nullable NodeStatus status;
 
     private boolean isHung;
+    private boolean isStalled;
 
     /** The last time at which no received snapshot waited for the disk. */
     private long receivesSince;
@@ -136,7 +137,7 @@ final class ScriptedServer {
     private void stop() {
         hasDroppedWrite &= core == null || !core.trustsLog();
         core = null;
-        isHung = false;
+        resume();
         openRequests = 0;
         disk.crash();
     }
@@ -169,8 +170,18 @@ final class ScriptedServer {
         return isUp() && !isHung;
     }
 
-    void hang(boolean hangs) {
-        isHung = hangs;
+    void hang() {
+        isHung = true;
+    }
+
+    /** Keeps {@link #sync} from completing the transfer of a snapshot. */
+    void stall() {
+        isStalled = true;
+    }
+
+    void resume() {
+        isHung = false;
+        isStalled = false;
     }
 
     boolean leads() {
@@ -280,7 +291,12 @@ final class ScriptedServer {
 
     /** The real time until the core's next deadline, in nanoseconds. */
     long untilDeadline() {
-        return (long) Math.ceil(Math.max(0, running().deadline() - now) / rate);
+        return realTimeUntil(running().deadline());
+    }
+
+    /** The real time until this server's clock shows {@code time}, in nanoseconds; 0 if that is past. */
+    long realTimeUntil(long time) {
+        return (long) Math.ceil(Math.max(0, time - now) / rate);
     }
 
     /** Advances this server's clock, at its own rate, by this much real time. */
@@ -319,7 +335,7 @@ final class ScriptedServer {
      * nothing became durable.
      */
     boolean sync(int most) {
-        boolean hasReceived = most == ALL && receiveSnapshot();
+        boolean hasReceived = most == ALL && !isStalled && receiveSnapshot();
         long sequence = disk.sync(most);
         if (sequence > 0) {
             step(new Input.Persisted(sequence));
@@ -329,9 +345,9 @@ final class ScriptedServer {
 
     /**
      * Completes the transfer of a snapshot to this server, and tells the core; returns false if there is none. A
-     * received snapshot is stored apart from the log, and becomes durable only when the script syncs all writes.
+     * received snapshot is stored apart from the log.
      */
-    private boolean receiveSnapshot() {
+    boolean receiveSnapshot() {
         Effect.FetchSnapshot received = disk.received();
         if (received != null) {
             Message.InstallSnapshot message = received.message();

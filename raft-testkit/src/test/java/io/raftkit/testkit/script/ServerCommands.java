@@ -62,8 +62,10 @@ final class ServerCommands {
         verbs.put("fail", words -> servers.named(words).forEach(ScriptedServer::failToWrite));
         verbs.put("disconnect", this::disconnect);
         verbs.put("forget", words -> servers.named(words).forEach(ScriptedServer::forgetLeader));
-        verbs.put("hang", words -> servers.named(words).forEach(server -> server.hang(true)));
-        verbs.put("resume", words -> servers.named(words).forEach(server -> server.hang(false)));
+        verbs.put("hang", words -> servers.named(words).forEach(ScriptedServer::hang));
+        verbs.put("stall", words -> servers.named(words).forEach(ScriptedServer::stall));
+        verbs.put("download", words -> servers.named(words).forEach(ScriptedServer::receiveSnapshot));
+        verbs.put("resume", words -> servers.named(words).forEach(ScriptedServer::resume));
         verbs.put(
                 "unfit",
                 words -> servers.named(words).forEach(server -> server.running().setBehind(true)));
