@@ -13,8 +13,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * Turns {@link Move}s into commands. It keeps to the assumptions of GUARANTEES.md: no message arrives twice, no disk is
- * an old copy, and only a minority of the voters lose their disks.
+ * Turns {@link Move}s into commands. It keeps to the assumptions of GUARANTEES.md: no message arrives twice, no disk
+ * forgets a vote, and only a minority of the voters lose their disks.
  */
 final class Adversary {
     /** The rounds of an exchange that an election takes. Its first commit takes two more. */
@@ -54,8 +54,10 @@ final class Adversary {
             case CRASH -> at(leaderOrAny(), this::crash);
             case START -> start(explored.names.get(random.nextInt(explored.names.size())));
             case WIPE -> at(this::mayLoseItsDisk, this::wipe);
+            case LOSE -> at(server -> true, victim -> new LostTail(explored, victim).play(random));
             case HANG -> at(ScriptedServer::isWorking, server -> explored.command("hang", server));
-            case SYNC -> at(server -> server.isUp() && (isStoring(server) || !server.isWorking()), this::sync);
+            case SYNC ->
+                at(server -> server.isUp() && (server.running().isWriting() || !server.isWorking()), this::sync);
             case SNAPSHOT -> at(leaderOrAny(), this::snapshot);
             case DOWNLOAD -> download();
             case PROPOSE -> at(ScriptedServer::leads, this::propose);
@@ -290,9 +292,8 @@ final class Adversary {
     }
 
     private void sync(ScriptedServer server) {
-        if (isStoring(server) && (server.isWorking() || random.nextBoolean())) {
-            boolean isPartial = random.nextBoolean() && server.running().isWriting();
-            explored.command("persist", server, isPartial ? List.of(1) : List.of());
+        if (server.running().isWriting() && (server.isWorking() || random.nextBoolean())) {
+            explored.command("persist", server, random.nextBoolean() ? List.of(1) : List.of());
         } else {
             explored.command("resume", server);
         }

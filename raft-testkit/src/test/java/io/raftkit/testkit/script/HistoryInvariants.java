@@ -187,7 +187,10 @@ final class HistoryInvariants {
         }
     }
 
-    /** Looks one power failure and one election ahead: no server that lacks a committed entry may find a majority. */
+    /**
+     * Looks one power failure and one election ahead: no server that lacks a committed entry may find a majority. A voter
+     * that has lost entries must vote as if it had them, which the election itself shows.
+     */
     private void couldNotWinWithoutCommitted(ScriptedServer candidate, SafetyInvariants history) {
         LogId committed = history.lastCommitted();
         Configuration own =
@@ -196,7 +199,7 @@ final class HistoryInvariants {
             LogId last = candidate.disk().durableLast();
             require(
                     !servers.areMajority(
-                            own, voter -> voter.disk().durableLast().compareTo(last) <= 0),
+                            own, voter -> voter.disk().durableOrLostLast().compareTo(last) <= 0),
                     "Leader Completeness",
                     () -> candidate.id() + " could be elected by " + ConfigurationSyntax.of(own) + " with a log up to "
                             + last + ", without the committed " + committed);

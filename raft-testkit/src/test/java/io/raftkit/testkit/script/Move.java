@@ -26,6 +26,7 @@ record Move(Kind kind, long seed) {
         CRASH(5),
         START(4),
         WIPE(2),
+        LOSE(2),
         HANG(2),
         SYNC(2),
         SNAPSHOT(3),

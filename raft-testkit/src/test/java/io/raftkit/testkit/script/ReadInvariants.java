@@ -2,6 +2,7 @@ package io.raftkit.testkit.script;
 
 import io.raftkit.consensus.Effect;
 import io.raftkit.consensus.Input;
+import io.raftkit.consensus.Inquiry;
 import io.raftkit.consensus.Message;
 import io.raftkit.consensus.QuietMessage;
 import io.raftkit.consensus.Quorum;
@@ -23,6 +24,10 @@ import org.jspecify.annotations.Nullable;
 final class ReadInvariants {
     /** What one leader has exchanged with the other servers in its term. */
     private static final class Leadership {
+        /** As of the leader's last step. */
+        @Nullable
+        ReadLease lease;
+
         long sentRound;
         final Map<NodeId, Long> answeredRound = new HashMap<>();
 
@@ -31,6 +36,10 @@ final class ReadInvariants {
 
         /** When each server last heard this leader, by that server's clock. */
         final Map<NodeId, Long> heardAt = new HashMap<>();
+
+        void answered(NodeId from, long round) {
+            answeredRound.put(from, later(answeredRound.getOrDefault(from, 0L), round));
+        }
     }
 
     private final Servers servers;
@@ -53,14 +62,18 @@ final class ReadInvariants {
         if (step.input() instanceof Input.Read read) {
             read.requests().forEach(id -> leadership.roundBefore.put(id, leadership.sentRound));
         }
-        ReadLease lease = validLease(server);
-        boolean isByLease = lease != null && step.input() instanceof Input.Read read && read.mayUseLease();
+        boolean isByLease = step.input() instanceof Input.Read read
+                && read.mayUseLease()
+                && leadership.lease != null
+                && leadership.lease.isValidAt(server.clocks());
         for (Effect effect : step.effects()) {
-            leadership.sentRound = Math.max(leadership.sentRound, roundSentBy(effect));
+            leadership.sentRound = later(leadership.sentRound, roundSentBy(effect));
             if (effect instanceof Effect.ReadReady ready && !isByLease) {
                 ready.requests().forEach(read -> isConfirmedByLaterAnswers(step, leadership, read));
             }
         }
+        ReadLease lease = server.running().readLease();
+        leadership.lease = lease;
         if (lease != null && settings.hasOneTime()) {
             endsBeforeThePromises(server, leadership, lease);
         }
@@ -70,19 +83,19 @@ final class ReadInvariants {
         return terms.computeIfAbsent(term, any -> new Leadership());
     }
 
-    private static @Nullable ReadLease validLease(ScriptedServer server) {
-        ReadLease lease = server.running().readLease();
-        return lease != null && lease.isValidAt(server.clocks()) ? lease : null;
-    }
-
     private void received(ScriptedServer server, NodeId from, Message message) {
         if (message instanceof Message.AppendEntries request) {
             of(request.term()).heardAt.put(server.id(), server.clocks().nanos());
         } else if (message instanceof Message.AppendEntriesResponse answer) {
-            of(answer.term()).answeredRound.merge(from, answer.round(), Math::max);
+            of(answer.term()).answered(from, answer.round());
         } else if (message instanceof QuietMessage.Acknowledgement answer) {
-            of(answer.term()).answeredRound.merge(from, answer.round(), Math::max);
+            of(answer.term()).answered(from, answer.round());
         }
+    }
+
+    /** The later of two rounds. An inquiry belongs to no round. */
+    private static long later(long known, long round) {
+        return round == Inquiry.ROUND ? known : Math.max(known, round);
     }
 
     private static long roundSentBy(Effect effect) {

@@ -75,6 +75,7 @@ final class ScriptedDisk {
     private final IdentityHashMap<LogEntry, Configuration> decoded = new IdentityHashMap<>();
     private long sequence;
     private long version;
+    private LogId lost = LogId.ZERO;
 
     /** The incarnation whose damaged log this disk has set aside; null if there is none. */
     private @Nullable Incarnation former;
@@ -274,13 +275,20 @@ final class ScriptedDisk {
         UUID next = UUID.nameUUIDFromBytes(incarnation.value().toString().getBytes(UTF_8));
         incarnation = new Incarnation(next);
         durable.become(new Image());
+        lost = LogId.ZERO;
         snapshot = onlyLog ? snapshot : null;
         crash();
     }
 
     void loseLastEntry() {
+        lost = durableOrLostLast();
         durable.entries.remove(durable.entries.size() - 1);
         crash();
+    }
+
+    /** As {@link #durableLast}, but as if {@link #loseLastEntry} had removed nothing. */
+    LogId durableOrLostLast() {
+        return lost.compareTo(durableLast()) > 0 ? lost : durableLast();
     }
 
     /** Drops all writes and received snapshots that are not durable. */
