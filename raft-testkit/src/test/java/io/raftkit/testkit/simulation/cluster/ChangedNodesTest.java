@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 class ChangedNodesTest {
     private static final long SECOND = 1_000_000_000;
     private static final NodeId SPARE = NodeId.of("n4");
+    private static final NodeId OLD = NodeId.of("n2");
     private static final String REFUSAL = "start it with the version of the members";
 
     private final SimulatedCluster cluster = new SimulatedCluster(
@@ -37,7 +38,7 @@ class ChangedNodesTest {
     private final List<String> refusals = new ArrayList<>();
 
     @BeforeEach
-    void start() {
+    void prepare() {
         cluster.observers().add(new Observer() {
             @Override
             public void sent(NodeView node, NodeId to, Message message) {
@@ -48,7 +49,10 @@ class ChangedNodesTest {
         });
         cluster.bootstrap().useRealAddresses();
         cluster.network().requireAddresses();
-        cluster.nodes().forEach(node -> node.newestFeatures(Levels.SESSIONS)); // which begins with the first session
+        cluster.nodes().forEach(node -> node.newestFeatures(Levels.SESSIONS));
+    }
+
+    private void start() {
         cluster.start();
         pass(5 * SECOND);
     }
@@ -57,14 +61,16 @@ class ChangedNodesTest {
     @Test
     @Tag("full")
     void refusingARemovedNodeOfAnOldVersionIsNoViolation() {
-        SimulatedNode old = restartAFollowerEmptyAndOld();
+        cluster.node(OLD).newestFeatures(Levels.NONE.features());
+        start();
+        restartEmptyAndOld();
         pass(SECOND);
         NodeStatus status = leader().status();
         await(leader().administration()
-                .changeMembership(status.configuration().without(old.id()), status.configurationIndex()));
+                .changeMembership(status.configuration().without(OLD), status.configurationIndex()));
 
-        await(Session.open(leader()));
         pass(5 * SECOND);
+        await(Session.open(leader()));
 
         assertThat(refusals).isNotEmpty().allMatch(refusal -> refusal.contains(REFUSAL));
     }
@@ -72,9 +78,9 @@ class ChangedNodesTest {
     /** The cluster must not use a feature that a member lacks. */
     @Test
     void refusingAMemberOfAnOldVersionIsAViolation() {
-        await(Session.open(leader()));
+        start();
 
-        restartAFollowerEmptyAndOld();
+        restartEmptyAndOld();
 
         assertThatThrownBy(() -> pass(5 * SECOND))
                 .isInstanceOf(SimulationFailure.class)
@@ -84,6 +90,7 @@ class ChangedNodesTest {
     /** Neither of the two knows the other's address. */
     @Test
     void aMovedNodeFindsALeaderThatHasJoinedMeanwhile() {
+        start();
         SimulatedNode moved = node(false);
         cluster.crash(moved.id());
         cluster.nodes().forEach(other -> cluster.network().cut(moved.id(), other.id()));
@@ -112,12 +119,10 @@ class ChangedNodesTest {
         await(leader().administration().transferLeadership(SPARE));
     }
 
-    private SimulatedNode restartAFollowerEmptyAndOld() {
-        SimulatedNode follower = node(false);
-        cluster.wipe(follower.id());
-        follower.newestFeatures(Levels.NONE.features());
-        follower.start();
-        return follower;
+    private void restartEmptyAndOld() {
+        cluster.wipe(OLD);
+        cluster.node(OLD).newestFeatures(Levels.NONE.features());
+        cluster.node(OLD).start();
     }
 
     private RaftNode leader() {
