@@ -56,7 +56,8 @@ final class RollCall {
     /** See {@link RaftCore#distrustLog}. */
     void begin(boolean hasDroppedWrite) {
         this.hasDroppedWrite = hasDroppedWrite;
-        isOpen = hasDroppedWrite || server.log.lastIndex() > 1; // the first entry does not come from a leader
+        // The first entry and the first term do not come from a leader.
+        isOpen = hasDroppedWrite || server.log.lastIndex() > 1 || server.currentTerm() > 1;
         newsAt = server.now();
     }
 
