@@ -118,6 +118,7 @@ class RecoveredIndexesTest {
         });
         cluster.pass(Duration.ofSeconds(10));
         assertThat(node.status().isLeader()).isFalse();
+        cluster.await(() -> node.health().toString().contains("it needs room for two snapshots"));
 
         isFull.set(false);
         assertCursorIsRefused(node, cursor);

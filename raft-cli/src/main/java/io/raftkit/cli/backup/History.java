@@ -130,7 +130,8 @@ final class History {
                         " can go back to " + RewindPoint.describe(first.lastIncluded(), first.timestamp()) + " at most")
                 .orElse(" has no snapshot or state from which its log can be replayed");
         throw new BadInputException(data + reach + ". Its log begins after entry " + base + ": name a backup from"
-                + " after that entry with --from, try the directory of another member, or restore a backup");
+                + " after that entry with --from, try the directory of another member, or restore a backup."
+                + " For an entry from before a recovery or restore, use a directory of the former cluster");
     }
 
     /**

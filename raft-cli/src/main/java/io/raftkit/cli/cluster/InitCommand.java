@@ -90,7 +90,10 @@ public final class InitCommand implements Callable<Integer> {
         }
         file.create();
         boolean isUsed = hasLog || new LogBinding(directory).recorded().isPresent();
-        return "initialized" + (isUsed ? "" : " the new directory " + file.directory()) + ": " + BEGINS;
+        return isUsed
+                ? "initialized: " + BEGINS
+                : "initialized the new directory " + file.directory() + ", which no member has used yet. If a member"
+                        + " waits already, it has another directory: check --data. Otherwise " + BEGINS;
     }
 
     /** A log with damage has had content, even if none of it can be read. */

@@ -147,7 +147,8 @@ public final class ForeignClusterDetector {
         if (peers.isMember(peer) && Lineage.supersedes(theirs, own)) {
             String repair = settings.limits().isShared()
                     ? "Ask that host, and run 'raftkit host clean " + settings.self() + "'"
-                    : "Ask that server. Stop this one, move its data aside, and let it join " + peer;
+                    : "Ask that server. Stop this one, move its data aside, and let it join " + peer
+                            + ". If you have given up that cluster, restart this server instead";
             stopServing(
                     new Witness(peer, true),
                     "its cluster is superseded by the recovered or restored cluster " + theirs + " on " + peer + ". "

@@ -77,7 +77,8 @@ public final class DeletionWatch implements RiskSource {
             risks = List.of();
         } else if (lost.equals(lostBefore) && risks.isEmpty()) {
             String description = lost.toString() + Phrase.FILES_DELETED + ", so a restart loses the data"
-                    + " of this server, and it stores no new entries. Keep it running, and run 'raftkit backup' now."
+                    + " of this server, and it stores no new entries. If you have moved the files, move them back."
+                    + " Otherwise keep it running, and run 'raftkit backup' now."
                     + " If a majority is intact, then restart it with empty directories; otherwise restore that backup";
             risks = List.of(new Risk(Risk.Kind.DAMAGE, description));
             LOG.error("{}", description);
