@@ -12,7 +12,7 @@ class PlantedExploredBugsTest {
     /** Together about ten minutes of one core. */
     private static final int EXPLORATIONS = 10;
 
-    private final PlantedBugs bugs = new PlantedBugs(PlantedBugs.EXPLORED, ExplorerSeedRunner.class, 16, EXPLORATIONS);
+    private final PlantedBugs bugs = new PlantedBugs(PlantedBugs.EXPLORED, ExplorerSeedRunner.class, 20, EXPLORATIONS);
 
     @TestFactory
     Stream<DynamicTest> everyPlantedBugIsFound() {
