@@ -259,7 +259,10 @@ final class Operator {
                 return;
             }
             boolean needsBackup = now.containsKey(Risk.Kind.DAMAGE) && damage.isBeyondRepair(replica);
-            if (!swarm.hasFaults() && (needsBackup || DivergenceRepair.isOutvoted(node))) {
+            if (!swarm.hasFaults()
+                    && (needsBackup
+                            || DivergenceRepair.isOutvoted(node)
+                            || DivergenceRepair.cannotSaveState(replica))) {
                 call(); // damage or a difference may be found long after its cause
             }
             if (!swarm.hasFaults() || startsMachines) { // also if no feature has called the operator
