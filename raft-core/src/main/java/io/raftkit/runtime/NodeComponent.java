@@ -118,7 +118,8 @@ interface NodeComponent extends StartedNode {
     @Override
     default void rebuildState(@Nullable NodeId source, CompletableFuture<Long> answer) {
         NodeStatus now = status();
-        rebuild().request(source, now.configurationIndex() > now.commitIndex(), answer);
+        boolean isLeader = source != null && source.equals(now.leader());
+        rebuild().request(source, isLeader || now.configurationIndex() > now.commitIndex(), answer);
     }
 
     @Override
