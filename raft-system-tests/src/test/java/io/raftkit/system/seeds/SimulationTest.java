@@ -34,6 +34,9 @@ class SimulationTest {
     /** So many seeds must reach the common cases; {@link #SEEDS} must also reach the rare ones. */
     private static final long FEW_SEEDS = 100;
 
+    /** Reaches the risk {@code OTHER_CLUSTER}, as fewer than one in a hundred seeds do. */
+    private static final long RARE_SEED = 202;
+
     private static final long MAX_MINUTES_PER_SEED = 30;
     private static final Path PAGES = Path.of("target", "simulation");
 
@@ -51,7 +54,7 @@ class SimulationTest {
         System.out.print(coverage.exemptions());
         assertThat(reports).allMatch(report -> report.acknowledged() > 0);
         if (seeds.length >= FEW_SEEDS) {
-
+            runAll(new long[] {RARE_SEED}, coverage);
             assertThat(coverage.missedByNodes())
                     .as("features, causes and risks that no seed reaches")
                     .isEmpty();
