@@ -3,6 +3,7 @@ package io.raftkit.coordination;
 import io.raftkit.error.NodeStoppedException;
 import io.raftkit.error.RaftException;
 import io.raftkit.phrases.Durations;
+import io.raftkit.phrases.Quoting;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -40,7 +41,7 @@ public final class Candidacy implements AutoCloseable {
         this.name = name;
         this.lock = lock;
         this.task = task;
-        this.thread = new Thread(this::run, "leading-" + name);
+        this.thread = new Thread(this::run, "leading-" + Quoting.line(name));
     }
 
     static Candidacy begin(Coordination coordination, String name, FencedLock lock, Leadership.Task task) {

@@ -1,6 +1,7 @@
 package io.raftkit.damage;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.phrases.Quoting;
 import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.Verifiable;
@@ -66,7 +67,6 @@ public record InitFile(Path directory) {
 
     /** The command that creates the file, as a shell takes it. */
     public String command() {
-        String path = directory.toString();
-        return "raftkit init --data " + (path.contains(" ") ? '"' + path + '"' : path);
+        return "raftkit init --data " + Quoting.argument(directory);
     }
 }

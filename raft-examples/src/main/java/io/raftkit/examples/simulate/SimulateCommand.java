@@ -8,6 +8,7 @@ import io.raftkit.examples.kv.Commands;
 import io.raftkit.examples.kv.KeyValueStore;
 import io.raftkit.examples.kv.Queries;
 import io.raftkit.model.Bytes;
+import io.raftkit.phrases.Quoting;
 import io.raftkit.testkit.simulation.FaultProfile;
 import io.raftkit.testkit.simulation.Simulation;
 import java.io.IOException;
@@ -171,7 +172,7 @@ public final class SimulateCommand implements Callable<Integer> {
                 name(faults),
                 clients,
                 kept.isEmpty() ? "" : " --only " + kept,
-                html == null ? "out.html" : html);
+                html == null ? "out.html" : Quoting.argument(html));
     }
 
     private static String name(FaultProfile profile) {

@@ -7,6 +7,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Risk;
+import io.raftkit.phrases.Quoting;
 import io.raftkit.recovery.Restore;
 import io.raftkit.runtime.startup.LogBinding;
 import io.raftkit.runtime.startup.LogMark;
@@ -206,8 +207,8 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
                         .sorted()
                         .map(path::resolve)
                         .filter(ServerDirectory::hasFileReadableByAll)
-                        .forEach(store ->
-                                directory.warn("every user of this host can read " + store + ": chmod 700 " + store));
+                        .forEach(store -> directory.warn("every user of this host can read " + store + ": chmod 700 "
+                                + Quoting.argument(store)));
                 return directory;
             } catch (IOException | RuntimeException e) {
                 directory.close();

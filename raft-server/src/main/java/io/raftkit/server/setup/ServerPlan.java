@@ -3,6 +3,7 @@ package io.raftkit.server.setup;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
+import io.raftkit.phrases.Quoting;
 import io.raftkit.transport.netty.HostPort;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -147,11 +148,12 @@ public record ServerPlan(
                 .flatMap(node -> Stream.ofNullable(node.http()))
                 .findFirst();
         String address = self.endpoint().address();
+        String member =
+                "{\"id\": " + Json.text(ClusterNode.json(self.id())) + ", \"addr\": " + Json.text(address) + "}";
         return http.isEmpty()
                 ? problem + ". To add it, start it with the setting join, or run: raftkit member add " + self.id() + " "
-                        + address
-                : problem + ". To add it, send this to any member: curl -d '{\"id\": "
-                        + Json.text(ClusterNode.json(self.id())) + ", \"addr\": \"" + address + "\"}' http://"
-                        + http.get() + "/members";
+                        + Quoting.argument(address)
+                : problem + ". To add it, send this to any member: curl -d " + Quoting.argument(member) + " "
+                        + Quoting.argument("http://" + http.get() + "/members");
     }
 }

@@ -3,6 +3,7 @@ package io.raftkit.transport.netty.tls;
 import io.raftkit.error.TransportException;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Risk;
+import io.raftkit.phrases.Quoting;
 import io.raftkit.spi.PrivateFiles;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.transport.netty.wire.TransportLog;
@@ -77,7 +78,8 @@ public final class ReloadingCertificates implements RiskSource {
         source.keyFile()
                 .filter(PrivateFiles::isReadableByAll)
                 .ifPresentOrElse(
-                        key -> log.risk(Risk.Kind.SETUP, READABLE, "chmod 600 " + key), () -> log.resolved(READABLE));
+                        key -> log.risk(Risk.Kind.SETUP, READABLE, "chmod 600 " + Quoting.argument(key)),
+                        () -> log.resolved(READABLE));
     }
 
     /**
