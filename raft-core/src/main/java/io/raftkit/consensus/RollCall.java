@@ -12,7 +12,8 @@ import java.util.TreeMap;
  * Keeps a restarted server from electing a leader that lacks entries which another voter still has (ADR 0069). The
  * server cannot know that its own log is complete: its disk may be an old copy, or may have lost the last write. So
  * until a leader has confirmed the log, the server grants pre-votes, also its own, only after it has heard all voters,
- * and only to the best log among them.
+ * and only to the best log among them. It may also have forgotten a vote, so it supports no candidate for a term that
+ * another voter has already entered.
  *
  * <pre>
  *   n1  1 2 3    intact
@@ -29,7 +30,10 @@ final class RollCall {
     /** The voter with the best log may be unable to win, for example because it receives no messages. */
     private static final int TIMEOUTS_TO_WIN = 5;
 
-    /** A host starts its groups one after another, so its heartbeats can arrive long before a replica runs. */
+    /**
+     * A host starts its groups one after another, so its heartbeats can arrive long before a replica runs. One heartbeat
+     * is enough, because a host that is busy with its start sends them irregularly.
+     */
     private static final int TIMEOUTS_ON_LIVE_HOST = 10;
 
     private final Server server;
@@ -56,8 +60,7 @@ final class RollCall {
     /** See {@link RaftCore#distrustLog}. */
     void begin(boolean hasDroppedWrite) {
         this.hasDroppedWrite = hasDroppedWrite;
-        // The first entry and the first term do not come from a leader.
-        isOpen = hasDroppedWrite || server.log.lastIndex() > 1 || server.currentTerm() > 1;
+        isOpen = hasDroppedWrite || server.log.lastIndex() > 0;
         newsAt = server.now();
     }
 
@@ -95,29 +98,30 @@ final class RollCall {
         isAnswerDue = false;
     }
 
-    /** Whether a candidate whose log ends with {@code lastLog} may get a pre-vote. */
-    boolean allows(LogId lastLog) {
-        return awaitedBefore(lastLog).isEmpty();
+    /** Whether this request may be granted. */
+    boolean allows(Message.RequestPreVote request) {
+        return awaitedBefore(request.lastLog(), request.term()).isEmpty();
     }
 
-    /** The voters that must be heard, or get their chance to win, before a log with this end may get a pre-vote. */
-    List<NodeId> awaitedBefore(LogId lastLog) {
+    /** The voters that must be heard, or get their chance to win, before this log may get a pre-vote for this term. */
+    List<NodeId> awaitedBefore(LogId lastLog, long term) {
         if (!isOpen) {
             return List.of();
         }
         return server.quorum().all().stream()
-                .filter(voter -> server.now() < awaitedUntil(voter, lastLog))
+                .filter(voter -> server.now() < awaitedUntil(voter, lastLog, term))
                 .toList();
     }
 
-    private long awaitedUntil(NodeId voter, LogId lastLog) {
+    private long awaitedUntil(NodeId voter, LogId lastLog, long term) {
         Message.RequestPreVote request = requests.get(voter);
-        if (voter.equals(server.self) || (request != null && request.lastLog().compareTo(lastLog) <= 0)) {
+        boolean isNotAhead = request != null && request.lastLog().compareTo(lastLog) <= 0 && request.term() <= term;
+        if (voter.equals(server.self) || isNotAhead) {
             return newsAt;
         }
         double timeouts = request == null ? TIMEOUTS_TO_ASK : TIMEOUTS_TO_WIN;
         long usual = (long)
-                ((server.quiescence.isBeating(voter) ? TIMEOUTS_ON_LIVE_HOST : timeouts) * server.electionTimeout());
+                ((server.quiescence.isOnHost(voter) ? TIMEOUTS_ON_LIVE_HOST : timeouts) * server.electionTimeout());
         long untilLost = server.settings.memberPolicy().replaceAfter().toNanos();
         return newsAt + (hasDroppedWrite ? Math.max(usual, untilLost) : usual);
     }
@@ -127,16 +131,16 @@ final class RollCall {
         if (!isOpen || !isAnswerDue) {
             return Long.MAX_VALUE;
         }
-        LogId best = bestRequest().getValue().lastLog();
+        Message.RequestPreVote best = bestRequest().getValue();
         return server.quorum().all().stream()
-                .mapToLong(voter -> awaitedUntil(voter, best))
+                .mapToLong(voter -> awaitedUntil(voter, best.lastLog(), best.term()))
                 .max()
                 .orElse(newsAt);
     }
 
     /**
      * The request to handle again, as if the network had repeated it. Its sender would otherwise ask again only after
-     * another election timeout. Among equal logs, all servers choose the same sender.
+     * another election timeout. Among equal logs and terms, all servers choose the same sender.
      */
     Input takeBestRequest() {
         isAnswerDue = false;
@@ -148,7 +152,8 @@ final class RollCall {
         return Collections.max(
                 requests.entrySet(),
                 Map.Entry.<NodeId, Message.RequestPreVote>comparingByValue(
-                                Comparator.comparing(Message.RequestPreVote::lastLog))
+                                Comparator.comparing(Message.RequestPreVote::lastLog)
+                                        .thenComparingLong(Message.RequestPreVote::term))
                         .thenComparing(Map.Entry.comparingByKey()));
     }
 }

@@ -9,7 +9,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * A power failure after which one server lacks its newest entries, although it may have acknowledged them: its last
- * write is corrupt, or its disk is an old copy. Another server campaigns first, and reaches only some of the others.
+ * write is corrupt, or its disk is an old copy, which may also lack its newest votes. Another server campaigns first,
+ * and reaches only some of the others.
  *
  * <p>No design keeps the entries unless an intact voter is heard in time. So all servers then run until they commit.
  */
@@ -34,6 +35,9 @@ final class LostTail {
         boolean isCorrupt = random.nextBoolean();
         for (int left = isCorrupt ? 1 : 1 + random.nextInt(MOST_ENTRIES); left > 0 && mayLoseLastEntry(); left--) {
             explored.command("lose", victim, isCorrupt ? List.of("corrupt") : List.of());
+        }
+        if (!isCorrupt && random.nextBoolean()) {
+            explored.command("revert", victim);
         }
         explored.command("restart");
         explored.any(random, server -> server != victim).ifPresent(candidate -> {

@@ -95,9 +95,10 @@ final class SafetyInvariants {
         return one != null && one.entry().equals(entry);
     }
 
-    /** A server has lost its disk, so its term may now be lower than in the messages that it has sent. */
-    void wiped(NodeId id) {
+    /** A server has an empty or an old disk, so its term may now be lower than in the messages that it has sent. */
+    void forgot(NodeId id, long lastVoteKept) {
         spoken.remove(id);
+        votes.keySet().removeIf(ballot -> ballot.voter().equals(id) && ballot.term() > lastVoteKept);
     }
 
     /** Log Matching: two logs that contain the same entry contain the same entries before it. */

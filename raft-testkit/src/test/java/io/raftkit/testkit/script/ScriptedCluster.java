@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  *   clocks n1 0.96 n2 1    all clocks advance together, those of the named servers at these rates
  *   spares 3               the leader keeps 3 voters, and replaces one after two election timeouts of silence
  *   rejoin                 removed servers ask to join again
- *   rollcall               a server that starts with entries distrusts its log, as a node does
+ *   rollcall               a server that restarts distrusts its log, as a node does
  *   levels                 all servers support the newest feature level
  *   hosts                  the servers run on hosts, whose heartbeats reach the other servers of the latest "run"
  *   split                  each entry is sent in an AppendEntries of its own
@@ -83,6 +83,7 @@ import org.jspecify.annotations.Nullable;
  *   wipe n1 log            the same, but its snapshot stays
  *   lose n1                the disk of a crashed server loses its last entry without a trace, as an old copy does
  *   lose n1 corrupt        the same, but the disk reports a corrupt last write
+ *   revert n1              the disk of a crashed server forgets its terms and votes since its last entry
  *   fails n1 deliver n1    runs the command after n1, which must stop n1 because it violates an invariant
  *   status n1              prints the state of n1
  * </pre>
@@ -309,8 +310,8 @@ final class ScriptedCluster {
         return safety.computeIfAbsent(cluster, any -> new SafetyInvariants());
     }
 
-    public void wiped(NodeId server) {
-        safety.values().forEach(each -> each.wiped(server));
+    public void forgot(NodeId server, long lastVoteKept) {
+        safety.values().forEach(each -> each.forgot(server, lastVoteKept));
     }
 
     public void print(Supplier<String> line) {

@@ -286,6 +286,14 @@ final class ScriptedDisk {
         crash();
     }
 
+    /** Forgets the terms after that of the last entry, and the votes in them. */
+    void forgetLaterTerms() {
+        if (durableLast().term() < durable.hardState.term()) {
+            durable.hardState = new HardState(durableLast().term(), null);
+        }
+        crash();
+    }
+
     /** As {@link #durableLast}, but as if {@link #loseLastEntry} had removed nothing. */
     LogId durableOrLostLast() {
         return lost.compareTo(durableLast()) > 0 ? lost : durableLast();

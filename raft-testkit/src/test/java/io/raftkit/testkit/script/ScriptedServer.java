@@ -99,9 +99,7 @@ final class ScriptedServer {
     }
 
     void start() {
-        if (isUp()) {
-            throw new IllegalStateException(id + " has not crashed");
-        }
+        requireCrashed();
         HostHeartbeats beats = settings.isHosted()
                 ? (peer, at) -> silentHosts.contains(peer) ? 2 * settings.electionTimeout() : 0
                 : HostHeartbeats.NONE;
@@ -116,7 +114,7 @@ final class ScriptedServer {
             cluster.print(() -> id + " does not start: " + e.getMessage());
             return;
         }
-        if (settings.distrustsLogs()) {
+        if (settings.distrustsLogs() && status != null) { // the first start stands for the bootstrap
             core.distrustLog(hasDroppedWrite);
         }
         status = core.status(0);
@@ -144,21 +142,30 @@ final class ScriptedServer {
 
     /** Replaces the disk of a crashed server with an empty one, or only its log. */
     void wipe(boolean onlyLog) {
-        if (isUp()) {
-            throw new IllegalStateException(id + " has not crashed");
-        }
+        requireCrashed();
         disk.wipe(onlyLog);
         driver.wiped();
-        cluster.wiped(id);
+        cluster.forgot(id, Long.MAX_VALUE);
     }
 
     /** Removes the last durable entry of a crashed server. With {@code isNoticed}, the disk reports it as corrupt. */
     void loseLastEntry(boolean isNoticed) {
+        requireCrashed();
+        disk.loseLastEntry();
+        hasDroppedWrite |= isNoticed;
+    }
+
+    /** Returns a crashed server to the term of its last entry, as an old copy of its disk does. */
+    void forgetLaterTerms() {
+        requireCrashed();
+        disk.forgetLaterTerms();
+        cluster.forgot(id, disk.hardState().term());
+    }
+
+    private void requireCrashed() {
         if (isUp()) {
             throw new IllegalStateException(id + " has not crashed");
         }
-        disk.loseLastEntry();
-        hasDroppedWrite |= isNoticed;
     }
 
     boolean isUp() {
