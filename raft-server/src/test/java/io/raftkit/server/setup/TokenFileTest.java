@@ -40,6 +40,28 @@ class TokenFileTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"----------------", "=-=-=-=-=-=-=-=-=", "-----admins-----", "*** admins ***", "---"})
+    void rulerIsNoToken(String ruler) throws IOException {
+        assertThat(new TokenFile("adminTokenFile", write(ruler + "\nOLD")).tokens())
+                .containsExactly(OLD);
+        assertThat(afterChangeTo(ruler + "\nNEW")).containsExactly(NEW);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"---0123456789abcdef", "0123456789abcdef===", "--0123456789abcdef--"})
+    void tokenMayBeginOrEndWithPunctuation(String token) throws IOException {
+        assertThat(afterChangeTo(token)).containsExactly(token);
+    }
+
+    @Test
+    void emptyFileFailsTheStartAndSaysHowToHaveNoToken() throws IOException {
+        Path file = write("");
+
+        assertThatThrownBy(() -> new TokenFile("readTokenFile", file)).hasMessageContainingAll("is empty", "'# none'");
+        assertThat(new TokenFile("readTokenFile", write("# none")).tokens()).isEmpty();
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"#OLD", "# OLD", "// OLD", "; OLD"})
     void tokenThatIsCommentedOutEnds(String line) throws IOException {
         assertThat(afterChangeTo(line)).isEmpty();
@@ -58,7 +80,7 @@ class TokenFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"revoked", "NEW alice", "# no token"})
+    @ValueSource(strings = {"", " \n", "revoked", "NEW alice", "# no token", "----------------"})
     void fileThatStaysWithoutATokenRevokes(String content) throws IOException {
         TokenFile file = new TokenFile("adminTokenFile", write("OLD"));
         write(content);
