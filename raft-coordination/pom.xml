@@ -45,10 +45,6 @@
       </exclusions>
     </dependency>
     <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
-    </dependency>
-    <dependency>
       <groupId>io.raftkit</groupId>
       <artifactId>raft-testkit</artifactId>
       <scope>test</scope>

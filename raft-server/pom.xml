@@ -79,10 +79,6 @@
       <artifactId>jackson-core</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
-    </dependency>
-    <dependency>
       <groupId>io.raftkit</groupId>
       <artifactId>raft-testkit</artifactId>
       <scope>test</scope>

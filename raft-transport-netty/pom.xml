@@ -83,10 +83,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
-    </dependency>
-    <dependency>
       <groupId>io.raftkit</groupId>
       <artifactId>raft-testkit</artifactId>
       <scope>test</scope>

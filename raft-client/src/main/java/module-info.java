@@ -8,7 +8,6 @@ module io.raftkit.client {
     requires io.netty.handler;
     requires io.netty.resolver;
     requires io.netty.transport;
-    requires org.slf4j;
 
     exports io.raftkit.client;
     exports io.raftkit.client.access to

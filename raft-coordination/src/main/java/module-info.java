@@ -4,7 +4,6 @@ module io.raftkit.coordination {
     // An application gets the stores that coordination runs on without naming them.
     requires transitive io.raftkit.snapshot;
     requires transitive io.raftkit.storage.mapdb;
-    requires org.slf4j;
 
     exports io.raftkit.coordination;
 }

@@ -49,6 +49,7 @@ module io.raftkit.core {
             io.raftkit.coordination.spring,
             io.raftkit.metrics,
             io.raftkit.server,
+            io.raftkit.snapshot,
             io.raftkit.storage.mapdb,
             io.raftkit.storage.rocksdb,
             io.raftkit.testkit,

@@ -14,7 +14,6 @@ module io.raftkit.server {
     requires io.raftkit.snapshot;
     requires io.raftkit.storage.mapdb;
     requires java.net.http;
-    requires org.slf4j;
     requires static micrometer.registry.prometheus;
 
     exports io.raftkit.server;

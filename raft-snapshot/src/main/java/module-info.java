@@ -1,7 +1,6 @@
 /** Snapshots as files, policies for taking them, and a map that is captured without copying. */
 module io.raftkit.snapshot {
     requires transitive io.raftkit.core;
-    requires org.slf4j;
     requires static com.github.luben.zstd_jni;
 
     exports io.raftkit.snapshot;

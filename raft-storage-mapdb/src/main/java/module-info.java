@@ -3,7 +3,6 @@
 module io.raftkit.storage.mapdb {
     requires transitive io.raftkit.core;
     requires transitive mapdb;
-    requires org.slf4j;
     requires static kotlin.stdlib; // only for a state on disk
 
     exports io.raftkit.storage.mapdb;

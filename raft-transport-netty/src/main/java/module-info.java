@@ -8,7 +8,6 @@ module io.raftkit.transport.netty {
     requires io.netty.handler;
     requires io.netty.resolver;
     requires io.netty.transport;
-    requires org.slf4j;
     requires static io.netty.transport.classes.epoll;
     requires static io.netty.transport.classes.io_uring;
 

@@ -7,6 +7,7 @@ import io.raftkit.host.wire.SharedTransport;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Levels;
+import io.raftkit.phrases.Log;
 import io.raftkit.spi.DiskListener;
 import java.util.Collections;
 import java.util.List;
@@ -20,12 +21,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Tracks the {@link RaftNode} of each running group and the failures of a host, and notifies the host's listeners. */
 final class HostedNodes implements Replicas.Observer, SharedTransport.Listener, DiskListener {
-    private static final Logger LOG = LoggerFactory.getLogger(HostedNodes.class);
+    private static final Log LOG = Log.of(HostedNodes.class);
 
     private final Map<GroupId, RaftNode> nodes = new ConcurrentHashMap<>();
     private final List<HostListener> listeners = new CopyOnWriteArrayList<>();

@@ -21,6 +21,7 @@ import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftKitVersion;
 import io.raftkit.model.Risk;
+import io.raftkit.phrases.Log;
 import io.raftkit.spi.RiskSource;
 import java.util.Collection;
 import java.util.HashMap;
@@ -32,8 +33,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs many Raft groups in one process, on one port, one log and a few threads. Each group is an ordinary {@link
@@ -55,7 +54,7 @@ import org.slf4j.LoggerFactory;
  * {@link #move} delete it. All methods may be called from any thread.
  */
 public final class RaftHost implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(RaftHost.class);
+    private static final Log LOG = Log.of(RaftHost.class);
 
     static {
         LocalHost.findWith(host -> ((RaftHost) host).steps);

@@ -18,6 +18,7 @@ import io.raftkit.model.LogId;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Risk;
+import io.raftkit.phrases.Log;
 import io.raftkit.recovery.Survivor;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.EventLoop;
@@ -38,8 +39,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the steps {@link Step.Recover} and {@link Step.SetAside}. Each step commits with a single log write: appending
@@ -47,7 +46,7 @@ import org.slf4j.LoggerFactory;
  * write, the replica is unchanged.
  */
 final class RecoverySteps {
-    private static final Logger LOG = LoggerFactory.getLogger(RecoverySteps.class);
+    private static final Log LOG = Log.of(RecoverySteps.class);
 
     /** How many election timeouts to wait for a node to notice that it has lost its quorum. */
     private static final int TIMEOUTS_TO_NOTICE = 5;

@@ -3,6 +3,7 @@ package io.raftkit.coordination;
 import io.raftkit.error.NodeStoppedException;
 import io.raftkit.error.RaftException;
 import io.raftkit.phrases.Durations;
+import io.raftkit.phrases.Log;
 import io.raftkit.phrases.Quoting;
 import java.time.Duration;
 import java.util.Collection;
@@ -13,12 +14,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Campaigns for a leadership on its own thread, until you close this candidacy or the {@link Coordination}. */
 public final class Candidacy implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Candidacy.class);
+    private static final Log LOG = Log.of(Candidacy.class);
 
     /**
      * The pause before this process campaigns again, so that a task that fails at once does not keep the cluster busy.

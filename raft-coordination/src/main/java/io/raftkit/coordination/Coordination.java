@@ -9,6 +9,7 @@ import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
 import io.raftkit.phrases.Causes;
 import io.raftkit.phrases.Durations;
+import io.raftkit.phrases.Log;
 import io.raftkit.server.RaftServer;
 import io.raftkit.server.RaftServerBuilder;
 import io.raftkit.spi.Admission;
@@ -31,8 +32,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Locks, leadership, semaphores, counters and maps for the processes of an application. No separate service is needed:
@@ -72,7 +71,7 @@ public final class Coordination implements AutoCloseable {
     /** How long {@link #close} waits for the permits of this process to be released. */
     private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(2);
 
-    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
+    private static final Log LOG = Log.of(Coordination.class);
 
     final LeaseHolders holders = new LeaseHolders();
     private final RaftAccess access;

@@ -9,20 +9,19 @@ import io.raftkit.error.ResultTooLongException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Published;
 import io.raftkit.phrases.Causes;
+import io.raftkit.phrases.Log;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Follows the events of the state machine. If events were dropped, or are too long for a reply, it queries the state
  * and continues from the index of the answer.
  */
 final class EventSubscription {
-    private static final Logger LOG = LoggerFactory.getLogger(EventSubscription.class);
+    private static final Log LOG = Log.of(EventSubscription.class);
     private static final Duration DELAY = Duration.ofMillis(200);
     private static final Duration LONGEST_DELAY = Duration.ofSeconds(30);
 

@@ -10,6 +10,7 @@ import io.raftkit.error.UnreachableException;
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
 import io.raftkit.phrases.Causes;
+import io.raftkit.phrases.Log;
 import io.raftkit.spi.SessionLink;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -19,8 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Delivers lock grants and revocations to a session, and detects when they stop arriving.
@@ -32,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * queues.
  */
 final class GrantWatch {
-    private static final Logger LOG = LoggerFactory.getLogger(GrantWatch.class);
+    private static final Log LOG = Log.of(GrantWatch.class);
     private static final int READS_PER_TIMEOUT = 3;
 
     /**

@@ -1,13 +1,12 @@
 package io.raftkit.coordination;
 
 import io.raftkit.phrases.Durations;
+import io.raftkit.phrases.Log;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A lock, a permit of a semaphore, or the leadership, held by this process until it is closed or lost.
@@ -31,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * </ul>
  */
 public final class Held implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Held.class);
+    private static final Log LOG = Log.of(Held.class);
 
     /**
      * Limits the futures created by {@link #lost}. Each stays in memory until it completes, so polling would leak them.

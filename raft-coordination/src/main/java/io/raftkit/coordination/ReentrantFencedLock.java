@@ -1,6 +1,7 @@
 package io.raftkit.coordination;
 
 import io.raftkit.coordination.PermitRequest.Side;
+import io.raftkit.phrases.Log;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -13,8 +14,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A {@link FencedLock} as a {@link Lock}: it belongs to a thread, which may lock it again. All views of one name in one
@@ -29,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * IllegalStateException}, because it would wait for itself.
  */
 public final class ReentrantFencedLock implements Lock {
-    private static final Logger LOG = LoggerFactory.getLogger(ReentrantFencedLock.class);
+    private static final Log LOG = Log.of(ReentrantFencedLock.class);
 
     /** How long {@link #unlock} waits for the cluster. The release goes on after that. */
     private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(2);

@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.raftkit.libraries.Pieces;
+import io.raftkit.phrases.Log;
 import io.raftkit.spi.CheckpointStore;
 import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.PrivateFiles;
@@ -19,12 +20,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Keeps a checkpoint in one file. Creates nothing, not even the directory, until a checkpoint is saved. */
 public record CheckpointFile(Path directory, String name) implements CheckpointStore {
-    private static final Logger LOG = LoggerFactory.getLogger(CheckpointFile.class);
+    private static final Log LOG = Log.of(CheckpointFile.class);
 
     public Path path() {
         return directory.resolve(name);

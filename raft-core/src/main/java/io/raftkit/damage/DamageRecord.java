@@ -1,5 +1,6 @@
 package io.raftkit.damage;
 
+import io.raftkit.phrases.Log;
 import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.PrivateFiles;
 import io.raftkit.spi.Verifier;
@@ -18,8 +19,6 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The damage that a store has found in its directory, and the files that it has set aside there. Thread-safe. */
 public abstract class DamageRecord implements Verifier {
@@ -29,7 +28,7 @@ public abstract class DamageRecord implements Verifier {
      */
     public static final int MAX_SET_ASIDE = 5;
 
-    private static final Logger LOG = LoggerFactory.getLogger(DamageRecord.class);
+    private static final Log LOG = Log.of(DamageRecord.class);
     private static final String PREFIX = "damaged-";
     private static final String DRAFT = "damaged.tmp";
 

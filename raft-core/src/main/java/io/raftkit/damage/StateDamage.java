@@ -6,6 +6,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.CorruptRecordException;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
+import io.raftkit.phrases.Log;
 import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.PrivateFiles;
 import io.raftkit.spi.StateMachine;
@@ -20,8 +21,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tracks corruption of a state on disk. A normal start does not read the whole state, so detected corruption is
@@ -33,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * store.
  */
 public final class StateDamage extends DamageRecord {
-    private static final Logger LOG = LoggerFactory.getLogger(StateDamage.class);
+    private static final Log LOG = Log.of(StateDamage.class);
     private static final String NOTE = "damage.txt";
     private static final String LAST_COMMIT = "last-commit";
     private static final String REQUEST = "stand-in.txt";

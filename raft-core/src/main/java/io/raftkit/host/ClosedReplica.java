@@ -7,6 +7,7 @@ import io.raftkit.model.Incarnation;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
+import io.raftkit.phrases.Log;
 import io.raftkit.runtime.ThreadEventLoops;
 import io.raftkit.runtime.startup.MarkedLog;
 import io.raftkit.spi.DiskListener;
@@ -29,12 +30,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Access to the stores of a replica whose node is closed. The node cannot be started during the access. */
 public final class ClosedReplica {
-    private static final Logger LOG = LoggerFactory.getLogger(ClosedReplica.class);
+    private static final Log LOG = Log.of(ClosedReplica.class);
     private static final int BATCH_BYTES = 4 << 20;
 
     private final HostSettings settings;

@@ -1,6 +1,7 @@
 package io.raftkit.host;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.phrases.Log;
 import io.raftkit.runtime.startup.LogBinding;
 import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.PrivateFiles;
@@ -14,8 +15,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stores the {@link FirstMembers} of replicas, with one sync of {@code groups/} that concurrent creations share.
@@ -25,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * {@code first-members} in the directory takes precedence, and is the only name in the data of 0.3.0. Thread-safe.
  */
 final class FirstMemberFiles {
-    private static final Logger LOG = LoggerFactory.getLogger(FirstMemberFiles.class);
+    private static final Log LOG = Log.of(FirstMemberFiles.class);
     private static final Pattern OUTER = Pattern.compile("(" + HostDirectory.OF_REPLICA + ")\\.first(\\.tmp)?");
 
     private final Path groups;

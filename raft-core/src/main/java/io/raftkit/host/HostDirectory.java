@@ -6,6 +6,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.Risk;
+import io.raftkit.phrases.Log;
 import io.raftkit.runtime.startup.LogBinding;
 import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.RiskSource;
@@ -26,8 +27,6 @@ import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The files of a host.
@@ -48,7 +47,7 @@ import org.slf4j.LoggerFactory;
  * </pre>
  */
 public final class HostDirectory implements RiskSource {
-    private static final Logger LOG = LoggerFactory.getLogger(HostDirectory.class);
+    private static final Log LOG = Log.of(HostDirectory.class);
     static final Pattern OF_REPLICA = Pattern.compile(".+-\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
     private final Path root;

@@ -3,6 +3,7 @@ package io.raftkit.host;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Risk;
+import io.raftkit.phrases.Log;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.SharedLog;
 import java.util.Comparator;
@@ -11,8 +12,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the shared log within {@code maxLogBytes}. While the limit is exceeded, asks the groups with the longest logs
@@ -20,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * risk. No timer runs below the limit. Thread-safe; the periodic checks run on the disk loop.
  */
 public final class LogBound implements Replicas.Observer, RiskSource {
-    private static final Logger LOG = LoggerFactory.getLogger(LogBound.class);
+    private static final Log LOG = Log.of(LogBound.class);
     private static final long ROUND_NANOS = 500_000_000;
     private static final int ROUNDS_UNTIL_RISK = 60;
 

@@ -7,6 +7,7 @@ import io.raftkit.host.wire.SharedTransport;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Risk;
+import io.raftkit.phrases.Log;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.RiskSource;
 import java.util.Collections;
@@ -15,15 +16,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The groups whose leaders treat this host as a member, although it has no replica of them. A host that has lost its
  * disk has no replicas left, so the leaders' messages are the only evidence of the loss. Thread-safe.
  */
 public final class MissingReplicas implements SharedTransport.Listener, Replicas.Observer, RiskSource {
-    private static final Logger LOG = LoggerFactory.getLogger(MissingReplicas.class);
+    private static final Log LOG = Log.of(MissingReplicas.class);
 
     /**
      * How long a group counts as missing after a leader's message, in election timeouts. The leader of an idle group

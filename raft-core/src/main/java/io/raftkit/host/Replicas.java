@@ -5,6 +5,7 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.Suffrage;
+import io.raftkit.phrases.Log;
 import io.raftkit.runtime.Closing;
 import io.raftkit.runtime.NodeRuntime;
 import io.raftkit.spi.DiskListener;
@@ -24,15 +25,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The replicas of a host: creates, starts, closes and removes them. Thread-safe; operations on different groups can run
  * concurrently.
  */
 public final class Replicas implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Replicas.class);
+    private static final Log LOG = Log.of(Replicas.class);
     private static final Duration MAX_CLOSING_TIME = Duration.ofMinutes(5);
 
     /**

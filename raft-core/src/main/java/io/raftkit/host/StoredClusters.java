@@ -3,15 +3,14 @@ package io.raftkit.host;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.GroupId;
+import io.raftkit.phrases.Log;
 import io.raftkit.spi.LogStore;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Remembers the cluster ids of replicas that are stored but not running. Thread-safe. */
 public final class StoredClusters implements Replicas.Observer {
-    private static final Logger LOG = LoggerFactory.getLogger(StoredClusters.class);
+    private static final Log LOG = Log.of(StoredClusters.class);
 
     private final HostSettings settings;
     private final HostPorts ports;

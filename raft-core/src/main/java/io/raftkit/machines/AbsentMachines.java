@@ -5,6 +5,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.Levels;
 import io.raftkit.model.Risk;
+import io.raftkit.phrases.Log;
 import io.raftkit.shapes.SnapshotScope;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine.ApplyContext;
@@ -19,8 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The state machines that the log or a snapshot has, and this server lacks. The server must not fail because of them,
@@ -34,7 +33,7 @@ public final class AbsentMachines implements RiskSource {
      */
     public static final MachinePrefix MISSED = MachinePrefix.of("io.raftkit.missed");
 
-    private static final Logger LOG = LoggerFactory.getLogger(AbsentMachines.class);
+    private static final Log LOG = Log.of(AbsentMachines.class);
     private static final long MAX_MISSED_BYTES = 16 << 20;
 
     /**

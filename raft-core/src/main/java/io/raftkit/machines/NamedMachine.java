@@ -4,6 +4,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
 import io.raftkit.model.Risk;
 import io.raftkit.model.TimedCommand;
+import io.raftkit.phrases.Log;
 import io.raftkit.shapes.SnapshotScope;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
@@ -19,8 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One of several {@code StateMachines}. Any state machine but the first may be missing from a snapshot, and must be
@@ -28,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * the first change.
  */
 public final class NamedMachine implements RiskSource {
-    private static final Logger LOG = LoggerFactory.getLogger(NamedMachine.class);
+    private static final Log LOG = Log.of(NamedMachine.class);
     private static final int MAX_INITIAL_BYTES = 1 << 20;
 
     private final MachinePrefix address;

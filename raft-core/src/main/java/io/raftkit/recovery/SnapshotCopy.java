@@ -7,6 +7,7 @@ import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
+import io.raftkit.phrases.Log;
 import io.raftkit.runtime.state.DivergenceMarker;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.SnapshotStream;
@@ -16,12 +17,10 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The part of a {@link StoreMove} that copies and verifies the snapshots. The source keeps its snapshots. */
 record SnapshotCopy(Stores from, Stores to, GroupId group, NodeId self) {
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotCopy.class);
+    private static final Log LOG = Log.of(SnapshotCopy.class);
 
     void run(RecoveredLog log) throws IOException {
         if (from.snapshots.equals(to.snapshots)) {

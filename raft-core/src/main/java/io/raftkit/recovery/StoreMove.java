@@ -7,6 +7,7 @@ import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RecoveredLog;
+import io.raftkit.phrases.Log;
 import io.raftkit.runtime.startup.LogMark;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.LogWrite;
@@ -15,8 +16,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Moves the stores of a node. Each step is durable before the next begins:
@@ -32,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * <p>If the move is interrupted before step 3, a retry starts from step 1, because the node may have run meanwhile.
  */
 final class StoreMove {
-    private static final Logger LOG = LoggerFactory.getLogger(StoreMove.class);
+    private static final Log LOG = Log.of(StoreMove.class);
     private static final int BATCH_BYTES = 1 << 20;
 
     private final Stores from;

@@ -1,11 +1,10 @@
 package io.raftkit.runtime;
 
+import io.raftkit.phrases.Log;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.PreStartServices;
 import io.raftkit.runtime.request.ReadQueue;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Detects a hung apply loop and makes a leader transfer its leadership, because commands would commit but clients would
@@ -14,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * {@code requestTimeout}.
  */
 final class ApplyWatch {
-    private static final Logger LOG = LoggerFactory.getLogger(ApplyWatch.class);
+    private static final Log LOG = Log.of(ApplyWatch.class);
 
     private final NodeSettings settings;
     private final PreStartServices early;

@@ -1,6 +1,7 @@
 package io.raftkit.runtime;
 
 import io.raftkit.phrases.Durations;
+import io.raftkit.phrases.Log;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.EventLoops;
 import java.time.Duration;
@@ -9,12 +10,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Event loops with a thread each, which carries the name of the loop. */
 public final class ThreadEventLoops implements EventLoops {
-    private static final Logger LOG = LoggerFactory.getLogger(ThreadEventLoops.class);
+    private static final Log LOG = Log.of(ThreadEventLoops.class);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(60);
 
     /** The loops, from the most recently opened to the oldest. */

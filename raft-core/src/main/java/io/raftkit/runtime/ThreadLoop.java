@@ -1,5 +1,6 @@
 package io.raftkit.runtime;
 
+import io.raftkit.phrases.Log;
 import io.raftkit.runtime.request.LendingLoop;
 import io.raftkit.spi.CallbackThreads;
 import io.raftkit.spi.Spinner;
@@ -13,15 +14,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An event loop on a thread of its own. A task added while others run costs one insertion into a queue; the thread is
  * unparked only if it is parked.
  */
 final class ThreadLoop implements LendingLoop, Runnable {
-    private static final Logger LOG = LoggerFactory.getLogger(ThreadLoop.class);
+    private static final Log LOG = Log.of(ThreadLoop.class);
 
     /** The most tasks that run in a row before the timers that are due get to run. */
     private static final int TASKS_BETWEEN_TIMERS = 256;

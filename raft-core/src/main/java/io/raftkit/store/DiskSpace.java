@@ -1,12 +1,11 @@
 package io.raftkit.store;
 
 import io.raftkit.model.LogId;
+import io.raftkit.phrases.Log;
 import io.raftkit.spi.DeferredCallbacks;
 import io.raftkit.spi.DiskListener;
 import io.raftkit.spi.LogStore.Context;
 import io.raftkit.spi.NoSpaceException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tracks whether the disk of the log is full, tells the {@link DiskListener}, and schedules the next attempt to write.
@@ -17,7 +16,7 @@ public final class DiskSpace {
     /** With less free space, a state on disk applies only durable entries: see {@code StateCommitter.applyLimit}. */
     public static final long AMPLE_BYTES = 512L << 20;
 
-    private static final Logger LOG = LoggerFactory.getLogger(DiskSpace.class);
+    private static final Log LOG = Log.of(DiskSpace.class);
     private static final long RETRY_NANOS = 1_000_000_000;
 
     private final DeferredCallbacks callbacks;

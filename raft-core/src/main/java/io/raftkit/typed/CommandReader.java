@@ -4,6 +4,7 @@ import io.raftkit.error.StateMachineException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
 import io.raftkit.model.Risk;
+import io.raftkit.phrases.Log;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Checked;
@@ -13,8 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decodes the commands of a typed state machine, so that each is applied on all nodes or on none (ADR 0030).
@@ -28,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * </pre>
  */
 final class CommandReader<C> implements RiskSource {
-    private static final Logger LOG = LoggerFactory.getLogger(CommandReader.class);
+    private static final Log LOG = Log.of(CommandReader.class);
 
     /** Bounds the search in a chain of causes, which may have a cycle. */
     private static final int MAX_CAUSES = 32;

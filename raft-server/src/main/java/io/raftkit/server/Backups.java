@@ -10,6 +10,7 @@ import io.raftkit.error.StorageException;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Snapshot;
+import io.raftkit.phrases.Log;
 import io.raftkit.recovery.Restore;
 import io.raftkit.runtime.ThreadEventLoops;
 import io.raftkit.runtime.session.ImportedState;
@@ -33,8 +34,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Saves a running cluster in a file, and starts a new cluster from such a file. Neither needs the state machine, so
@@ -46,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * }</pre>
  */
 public final class Backups {
-    private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
+    private static final Log LOG = Log.of(Backups.class);
 
     /** Called repeatedly, on the thread that saves or restores. */
     @FunctionalInterface

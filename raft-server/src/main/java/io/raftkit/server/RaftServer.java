@@ -5,6 +5,7 @@ import io.raftkit.RaftNode;
 import io.raftkit.error.NodeStoppedException;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.Risk;
+import io.raftkit.phrases.Log;
 import io.raftkit.recovery.Stores;
 import io.raftkit.rehearsal.Rehearsal;
 import io.raftkit.server.http.RequestHandler;
@@ -27,8 +28,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A node, or a host of many groups, with its durable log, snapshots, transport, client port, metrics and HTTP.
@@ -46,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * <p>All methods may be called from any thread.
  */
 public final class RaftServer implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(RaftServer.class);
+    private static final Log LOG = Log.of(RaftServer.class);
 
     /** The time limit for sending the failures of requests that were still pending when the node closed. */
     private static final Duration LAST_ANSWERS = Duration.ofSeconds(1);

@@ -19,6 +19,7 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.model.Risk;
+import io.raftkit.phrases.Log;
 import io.raftkit.server.groups.GroupRoutes;
 import io.raftkit.server.groups.HostHealth;
 import io.raftkit.server.groups.HostRoutes;
@@ -48,12 +49,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The {@link RaftHost} (many Raft groups) that a server runs, with its directory, log and transport. */
 final class ServedHost implements Served {
-    private static final Logger LOG = LoggerFactory.getLogger(RaftServer.class);
+    private static final Log LOG = Log.of(RaftServer.class);
 
     private record Running(RaftHost host, HostView view, HostHealth health, HostOperations operations) {}
 

@@ -4,6 +4,7 @@ import io.raftkit.damage.DamageRecord;
 import io.raftkit.damage.SnapshotHeaders;
 import io.raftkit.damage.SnapshotRoom;
 import io.raftkit.model.Snapshot;
+import io.raftkit.phrases.Log;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
@@ -20,15 +21,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the corrupt snapshots of a store. The files stay in place until a new snapshot exists, for two reasons: a
  * failed startup must not change any file, and a node that waits for a peer's snapshot needs their headers.
  */
 final class DamagedSnapshots extends DamageRecord implements SnapshotHeaders, SnapshotRoom.Source {
-    private static final Logger LOG = LoggerFactory.getLogger(FileSnapshotStore.class);
+    private static final Log LOG = Log.of(FileSnapshotStore.class);
 
     private final FileSnapshotStore store;
     private final SnapshotFiles files;

@@ -3,17 +3,16 @@ package io.raftkit.snapshot;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
+import io.raftkit.phrases.Log;
 import io.raftkit.spi.DirectoryLock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Records which node uses a snapshot directory, and holds the directory's lock. Guarded by the store. */
 final class DirectoryClaim {
-    private static final Logger LOG = LoggerFactory.getLogger(DirectoryClaim.class);
+    private static final Log LOG = Log.of(DirectoryClaim.class);
 
     private final SnapshotFiles files;
     private final boolean locks;

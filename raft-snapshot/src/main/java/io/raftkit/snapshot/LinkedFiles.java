@@ -2,6 +2,7 @@ package io.raftkit.snapshot;
 
 import static io.raftkit.snapshot.SnapshotFormat.check;
 
+import io.raftkit.phrases.Log;
 import io.raftkit.spi.FileLinks.Content;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,8 +13,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The parts of a state that are separate files, in a directory beside the snapshot's file. The chunks hold the rest.
@@ -29,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * @param stateCrc the checksum of the whole state
  */
 record LinkedFiles(Path directory, List<Part> parts, int stateCrc) {
-    private static final Logger LOG = LoggerFactory.getLogger(LinkedFiles.class);
+    private static final Log LOG = Log.of(LinkedFiles.class);
     private static final int FIXED_BYTES = 16;
     private static final int PART_BYTES = 20;
     private static final int MAX_BYTES = 64 << 20;

@@ -2,6 +2,7 @@ package io.raftkit.snapshot;
 
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
+import io.raftkit.phrases.Log;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -11,12 +12,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The open writers and streams of a {@link FileSnapshotStore}. */
 final class OpenFiles {
-    private static final Logger LOG = LoggerFactory.getLogger(FileSnapshotStore.class);
+    private static final Log LOG = Log.of(FileSnapshotStore.class);
 
     private final Set<AutoCloseable> inUse = ConcurrentHashMap.newKeySet();
 

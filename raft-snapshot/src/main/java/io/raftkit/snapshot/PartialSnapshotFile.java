@@ -7,6 +7,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.Snapshot;
+import io.raftkit.phrases.Log;
 import io.raftkit.spi.PrivateFiles;
 import io.raftkit.spi.SnapshotStore;
 import java.io.IOException;
@@ -15,15 +16,13 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A snapshot that is received from another server. The header of the file describes the complete snapshot, so that
  * receiving can continue after a restart; the chunks that are already there are verified first.
  */
 final class PartialSnapshotFile implements SnapshotStore.Partial, LinkedFiles.User {
-    private static final Logger LOG = LoggerFactory.getLogger(PartialSnapshotFile.class);
+    private static final Log LOG = Log.of(PartialSnapshotFile.class);
 
     private final Path partial;
     private final Snapshot announced;

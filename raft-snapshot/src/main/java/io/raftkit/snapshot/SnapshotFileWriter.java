@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.raftkit.model.LogId;
 import io.raftkit.model.Snapshot;
+import io.raftkit.phrases.Log;
 import io.raftkit.spi.PrivateFiles;
 import io.raftkit.spi.SnapshotStore;
 import java.io.IOException;
@@ -14,12 +15,10 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A snapshot that is being written, to a temporary file. */
 final class SnapshotFileWriter implements SnapshotStore.Writer, LinkedFiles.User {
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotFileWriter.class);
+    private static final Log LOG = Log.of(SnapshotFileWriter.class);
 
     private final Path temporary;
     private final FileChannel channel;

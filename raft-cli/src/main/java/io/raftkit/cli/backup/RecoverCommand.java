@@ -9,6 +9,7 @@ import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.LogId;
+import io.raftkit.phrases.Quoting;
 import io.raftkit.recovery.Evidence;
 import io.raftkit.server.setup.BadInputException;
 import io.raftkit.server.setup.ErrorText;
@@ -248,7 +249,7 @@ public final class RecoverCommand implements Callable<Integer> {
     static void write(Path record, String... lines) throws IOException {
         Files.write(
                 record,
-                Stream.of(lines).map(Output::printable).toList(),
+                Stream.of(lines).map(Quoting::line).toList(),
                 StandardOpenOption.CREATE,
                 StandardOpenOption.APPEND);
     }

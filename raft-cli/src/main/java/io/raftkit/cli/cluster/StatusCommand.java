@@ -1,12 +1,12 @@
 package io.raftkit.cli.cluster;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.raftkit.cli.terminal.Output;
 import io.raftkit.client.verdict.NodeViews;
 import io.raftkit.client.verdict.ServerView;
 import io.raftkit.client.verdict.Verdict;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Risk;
+import io.raftkit.phrases.Quoting;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
@@ -211,7 +211,7 @@ public final class StatusCommand implements Callable<Integer> {
     private boolean hasNoConflict(Map<String, ServerView> nodes) {
         Optional<String> problem = MixedClusters.among(nodes).or(() -> severalLeaders(nodes));
         PrintWriter errors = Objects.requireNonNull(command).commandLine().getErr();
-        problem.ifPresent(text -> errors.println("error: " + Output.printable(text)));
+        problem.ifPresent(text -> errors.println("error: " + Quoting.line(text)));
         errors.flush();
         return problem.isEmpty();
     }

@@ -1,6 +1,6 @@
 package io.raftkit.cli.cluster;
 
-import io.raftkit.cli.terminal.Output;
+import io.raftkit.phrases.Quoting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -23,7 +23,7 @@ final class Table {
 
     void add(Object... cells) {
         rows.add(IntStream.range(0, cells.length)
-                .mapToObj(i -> Output.printable(String.valueOf(cells[i])))
+                .mapToObj(i -> Quoting.line(String.valueOf(cells[i])))
                 .toList());
     }
 

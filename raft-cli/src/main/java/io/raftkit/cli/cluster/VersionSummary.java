@@ -1,10 +1,10 @@
 package io.raftkit.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkit.cli.terminal.Output;
 import io.raftkit.client.verdict.ServerView;
 import io.raftkit.client.verdict.ServerView.Versions;
 import io.raftkit.deployment.HostFacts;
+import io.raftkit.phrases.Quoting;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -68,6 +68,6 @@ final class VersionSummary {
                 .distinct()
                 .sorted()
                 .collect(Collectors.joining("/"));
-        return values.isEmpty() ? "?" : Output.printable(values);
+        return values.isEmpty() ? "?" : Quoting.line(values);
     }
 }

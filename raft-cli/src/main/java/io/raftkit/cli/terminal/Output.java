@@ -1,10 +1,10 @@
 package io.raftkit.cli.terminal;
 
+import io.raftkit.phrases.Quoting;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -34,7 +34,7 @@ public final class Output {
 
     /** Prints the text of a value as one line. */
     public void println(Object line) {
-        target.println(printable(line.toString()));
+        target.println(Quoting.line(line.toString()));
         target.flush();
     }
 
@@ -44,7 +44,7 @@ public final class Output {
      */
     public void printLines(String text) {
         target.print(text.lines()
-                .map(line -> printable(line) + System.lineSeparator())
+                .map(line -> Quoting.line(line) + System.lineSeparator())
                 .collect(Collectors.joining()));
         target.flush();
     }
@@ -68,19 +68,5 @@ public final class Output {
     @SuppressWarnings("AnnotateFormatMethod") // the annotation is not on the class path
     public void printLine(String format, Object... arguments) {
         println(String.format(Locale.ROOT, format, arguments));
-    }
-
-    /** Escapes control and format characters as JSON does, so a line of JSON keeps its meaning. */
-    public static String printable(String text) {
-        StringBuilder safe = new StringBuilder(text.length());
-        for (int i = 0; i < text.length(); i++) {
-            char each = text.charAt(i);
-            switch (Character.getType(each)) {
-                case Character.CONTROL, Character.FORMAT, Character.LINE_SEPARATOR, Character.PARAGRAPH_SEPARATOR ->
-                    safe.append("\\u").append(HexFormat.of().toHexDigits(each));
-                default -> safe.append(each);
-            }
-        }
-        return safe.toString();
     }
 }

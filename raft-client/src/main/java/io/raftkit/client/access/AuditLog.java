@@ -2,6 +2,7 @@ package io.raftkit.client.access;
 
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
+import io.raftkit.phrases.Log;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.HashMap;
@@ -12,14 +13,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Logs every administrative call, and refused requests subject to a rate limit. Thread-safe. */
 public final class AuditLog {
     static final int REFUSALS_PER_MINUTE = 20;
 
-    private static final Logger LOG = LoggerFactory.getLogger("io.raftkit.audit");
+    private static final Log LOG = Log.named("io.raftkit.audit");
     private static final long MINUTE = TimeUnit.MINUTES.toNanos(1);
     private static final int MAX_APPLICANTS = 1000;
     private static final int MAX_CHARACTERS = 200;

@@ -5,6 +5,7 @@ import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
+import io.raftkit.phrases.Log;
 import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.SnapshotStream;
 import java.io.IOException;
@@ -22,12 +23,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Creates groups from backups. A backup may be larger than the heap, so it arrives in pieces, and waits in a file. */
 public final class Restores {
-    private static final Logger LOG = LoggerFactory.getLogger(Restores.class);
+    private static final Log LOG = Log.of(Restores.class);
 
     /** Limits concurrent restores, so that worker threads remain for other changes. */
     private static final int MAX_OPEN = 2;

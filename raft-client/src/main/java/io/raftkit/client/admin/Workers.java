@@ -6,21 +6,20 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftkit.error.RaftException;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
+import io.raftkit.phrases.Log;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Runs changes that block on the disk or the application, so that they stay off the ports' event loops. */
 final class Workers {
     /** Many threads, because concurrent group creations share their disk syncs. */
     private static final int THREADS = 16;
 
-    private static final Logger LOG = LoggerFactory.getLogger(Workers.class);
+    private static final Log LOG = Log.of(Workers.class);
 
     /** The limit for queued changes. High, because a client may request a change to every group of a host at once. */
     private static final int MAX_WAITING = 100_000;

@@ -4,6 +4,7 @@ import io.raftkit.Administration;
 import io.raftkit.backup.BackupPiece;
 import io.raftkit.error.NotLeaderException;
 import io.raftkit.model.Bytes;
+import io.raftkit.phrases.Log;
 import io.raftkit.spi.SnapshotStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,15 +17,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Makes a backup at a node, and reads it on a dedicated thread, one piece at a time. A piece is a type byte, such as
  * {@link BackupPiece#STATE}, followed by its content.
  */
 public final class BackupSender implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(BackupSender.class);
+    private static final Log LOG = Log.of(BackupSender.class);
     private static final long WAIT_MILLIS = 250;
 
     /**

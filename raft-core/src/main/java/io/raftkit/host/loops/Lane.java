@@ -1,5 +1,6 @@
 package io.raftkit.host.loops;
 
+import io.raftkit.phrases.Log;
 import io.raftkit.runtime.ThreadStack;
 import io.raftkit.spi.EventLoop;
 import java.time.Duration;
@@ -10,8 +11,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
 
 /**
@@ -22,7 +21,7 @@ final class Lane implements GroupLoop {
     /** The SLF4J MDC key that holds the group name while a task runs. */
     private static final String MDC_KEY = "raftkit.group";
 
-    private static final Logger LOG = LoggerFactory.getLogger(Lane.class);
+    private static final Log LOG = Log.of(Lane.class);
 
     /**
      * A lane gives its thread back to the pool after this many tasks, or after the first task that ends at least

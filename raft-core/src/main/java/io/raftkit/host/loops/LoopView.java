@@ -1,6 +1,7 @@
 package io.raftkit.host.loops;
 
 import io.raftkit.model.ClockReading;
+import io.raftkit.phrases.Log;
 import io.raftkit.spi.EventLoop;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -8,12 +9,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** One group's use of a loop that all groups share. Tasks that have not begun when it is closed are dropped. */
 final class LoopView implements GroupLoop {
-    private static final Logger LOG = LoggerFactory.getLogger(LoopView.class);
+    private static final Log LOG = Log.of(LoopView.class);
 
     private final String name;
     private final EventLoop shared;

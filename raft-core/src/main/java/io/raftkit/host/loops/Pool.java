@@ -1,5 +1,6 @@
 package io.raftkit.host.loops;
 
+import io.raftkit.phrases.Log;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.Spinner;
 import java.util.ArrayDeque;
@@ -13,8 +14,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A thread pool that runs {@link Lane}s in turns, in the order in which they became ready.
@@ -31,7 +30,7 @@ import org.slf4j.LoggerFactory;
 final class Pool {
     static final long TICK_NANOS = 25_000_000;
 
-    private static final Logger LOG = LoggerFactory.getLogger(Pool.class);
+    private static final Log LOG = Log.of(Pool.class);
 
     /**
      * A task counts as blocked after this many whole ticks of the watchdog, or at once if its thread waits or sleeps.

@@ -9,6 +9,7 @@ import io.raftkit.model.GroupId;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Suffrage;
+import io.raftkit.phrases.Log;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -25,15 +26,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Moves all replicas of a host to other hosts, a few at a time. A replica that one target refuses is offered to the
  * next target. A move that fails otherwise does not stop the others.
  */
 final class Drain {
-    private static final Logger LOG = LoggerFactory.getLogger(Drain.class);
+    private static final Log LOG = Log.of(Drain.class);
     private static final int MOVES_AT_A_TIME = 8;
     private static final int MAX_NAMED = 10;
 

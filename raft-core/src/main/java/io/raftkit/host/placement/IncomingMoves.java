@@ -12,12 +12,11 @@ import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.ServerRole;
+import io.raftkit.phrases.Log;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The receiving host's side of replica moves: creates an empty replica if the application sets up its group.
@@ -28,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * ticket, which the source ignores.
  */
 final class IncomingMoves {
-    private static final Logger LOG = LoggerFactory.getLogger(IncomingMoves.class);
+    private static final Log LOG = Log.of(IncomingMoves.class);
     private static final int TICKET_TIMEOUTS = 10;
     private static final int MAX_TICKETS = 1_000;
     private static final int MAX_CREATIONS = 16;

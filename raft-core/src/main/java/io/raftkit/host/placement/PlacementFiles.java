@@ -6,6 +6,7 @@ import io.raftkit.host.placement.PlacementMessage.Order;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.GroupId;
+import io.raftkit.phrases.Log;
 import io.raftkit.spi.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,8 +21,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Persists placement state in the files: {@code drained}, {@code growing/NAME.voters}, and {@code moves/NAME.order} for
@@ -29,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * persists nothing.
  */
 final class PlacementFiles {
-    private static final Logger LOG = LoggerFactory.getLogger(PlacementFiles.class);
+    private static final Log LOG = Log.of(PlacementFiles.class);
     private static final String DRAINED = "drained";
     private static final String MOVES = "moves";
     private static final String SUFFIX = ".order";

@@ -2,9 +2,8 @@ package io.raftkit.host.watch;
 
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
+import io.raftkit.phrases.Log;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Notices that the shared log hangs: groups wait for it, and none of their writes completes. A log that is only slow,
@@ -12,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * process pause is not mistaken for a hang.
  */
 final class DiskWatch {
-    private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
+    private static final Log LOG = Log.of(DiskWatch.class);
 
     /** Election timeouts until the log counts as hung: as many as a standalone leader waits for its disk. */
     private static final int MAX_TIMEOUTS = 3;

@@ -2,19 +2,18 @@ package io.raftkit.host.watch;
 
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.phrases.Log;
 import io.raftkit.spi.EventLoop;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the log output readable when hundreds of groups change at once. The first {@link #MAX_LINES} lines in 10 s keep
  * their level. Further lines go to DEBUG, and then at most one line a second sums up the groups. Thread-safe.
  */
 final class ElectionLog {
-    private static final Logger LOG = LoggerFactory.getLogger(ElectionLog.class);
+    private static final Log LOG = Log.of(ElectionLog.class);
 
     static final int MAX_LINES = 20;
     private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(10);

@@ -7,6 +7,7 @@ import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftConfig;
+import io.raftkit.phrases.Log;
 import io.raftkit.runtime.node.GroupWatch;
 import io.raftkit.spi.EventLoop;
 import java.util.Collections;
@@ -17,8 +18,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Exchanges one host-level heartbeat (a beat) with each other host in every heartbeat interval, in place of the
@@ -27,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * stops receiving the beats of this host. Thread-safe; the rounds run on the raft loop.
  */
 public final class HostWatch implements SharedTransport.Listener, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(HostWatch.class);
+    private static final Log LOG = Log.of(HostWatch.class);
 
     /**
      * How many groups are notified per heartbeat interval when a host returns, or stops receiving the heartbeats of

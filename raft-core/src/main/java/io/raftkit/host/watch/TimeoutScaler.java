@@ -2,8 +2,7 @@ package io.raftkit.host.watch;
 
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import io.raftkit.phrases.Log;
 
 /**
  * Lengthens the heartbeat intervals and election timeouts of a host's groups while messages are delayed by overload.
@@ -16,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * <p>Updated on the raft loop; the factors are read on any thread.
  */
 final class TimeoutScaler {
-    private static final Logger LOG = LoggerFactory.getLogger(TimeoutScaler.class);
+    private static final Log LOG = Log.of(TimeoutScaler.class);
 
     static final int MAX_FACTOR = 64;
 

@@ -8,6 +8,7 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Risk;
+import io.raftkit.phrases.Log;
 import io.raftkit.spi.Envelope;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.RiskSource;
@@ -23,8 +24,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The transport of a host. Each group gets a {@linkplain #view view} of it, and all groups share its connections and
@@ -34,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * host's incarnation. Each view checks the cluster of its own messages.
  */
 public final class SharedTransport implements AutoCloseable, RiskSource {
-    private static final Logger LOG = LoggerFactory.getLogger(SharedTransport.class);
+    private static final Log LOG = Log.of(SharedTransport.class);
     private static final int MAX_CALLERS = 1024;
 
     private final Transport transport;

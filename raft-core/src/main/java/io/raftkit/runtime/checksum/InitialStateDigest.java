@@ -1,6 +1,7 @@
 package io.raftkit.runtime.checksum;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.phrases.Log;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.runtime.version.LocalSchemas;
@@ -11,13 +12,11 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The digest of this node's state before entry 1. It is void once another member's snapshot has replaced the state. */
 @NodeScope
 public final class InitialStateDigest {
-    private static final Logger LOG = LoggerFactory.getLogger(InitialStateDigest.class);
+    private static final Log LOG = Log.of(InitialStateDigest.class);
 
     private final ApplicationState application;
 

@@ -5,6 +5,7 @@ import io.raftkit.consensus.Message.RequestChecksums;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.ReplicaDifference;
 import io.raftkit.model.Risk;
+import io.raftkit.phrases.Log;
 import io.raftkit.runtime.checksum.InitialStateDigest;
 import io.raftkit.runtime.checksum.StateDigest;
 import io.raftkit.runtime.checksum.StateHash;
@@ -22,8 +23,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Compares the leader's {@link InitialStateDigest} with those of its followers, on the apply loop. A difference is only
@@ -34,7 +33,7 @@ final class InitialStateComparison {
     /** Requests the initial digest, encoded as an empty range of entries.  */
     static final RequestChecksums REQUEST = new RequestChecksums(2, 0, null);
 
-    private static final Logger LOG = LoggerFactory.getLogger(InitialStateComparison.class);
+    private static final Log LOG = Log.of(InitialStateComparison.class);
     private static final String SUBJECT = "first states";
 
     private final NodeSettings settings;

@@ -9,6 +9,7 @@ import io.raftkit.consensus.Message.RequestChecksums;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.ReplicaDifference;
+import io.raftkit.phrases.Log;
 import io.raftkit.runtime.checksum.RunChecksums;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.state.Divergence;
@@ -17,8 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The leader's side of the {@link ReplicaComparison}, on the apply loop. In each round it asks each follower for the
@@ -30,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * leader, it compares no checksums.
  */
 final class LeaderComparison {
-    private static final Logger LOG = LoggerFactory.getLogger(LeaderComparison.class);
+    private static final Log LOG = Log.of(LeaderComparison.class);
 
     /**
      * How many rounds to wait for the checksums of members that lag or are down, if there is no majority without them.

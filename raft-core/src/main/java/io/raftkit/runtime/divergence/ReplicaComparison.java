@@ -12,6 +12,7 @@ import io.raftkit.model.Configuration;
 import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.ReplicaDifference;
+import io.raftkit.phrases.Log;
 import io.raftkit.runtime.checksum.RunChecksums;
 import io.raftkit.runtime.checksum.StateDigest;
 import io.raftkit.runtime.divergence.LeaderComparison.Reach;
@@ -38,8 +39,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Compares the {@link RunChecksums} of the members (ADR 0031): answers the leader, and lets a {@link LeaderComparison}
@@ -52,7 +51,7 @@ public final class ReplicaComparison {
     /** The most checksums in a message: 2 KiB, which fits into the smallest frame. */
     static final int MAX_RUNS = 256;
 
-    private static final Logger LOG = LoggerFactory.getLogger(ReplicaComparison.class);
+    private static final Log LOG = Log.of(ReplicaComparison.class);
 
     private static final int HEARTBEATS_PER_ROUND = 5;
 

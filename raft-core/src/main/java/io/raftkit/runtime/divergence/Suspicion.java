@@ -5,6 +5,7 @@ import io.raftkit.consensus.Message.ChecksumsResponse;
 import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.ReplicaDifference;
+import io.raftkit.phrases.Log;
 import io.raftkit.runtime.checksum.RunChecksums;
 import io.raftkit.runtime.checksum.StateDigest;
 import io.raftkit.runtime.checksum.StateHash;
@@ -26,8 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides what follows when this node's results have differed from those of other members. On the apply loop.
@@ -44,7 +43,7 @@ import org.slf4j.LoggerFactory;
  */
 @NodeScope
 final class Suspicion {
-    private static final Logger LOG = LoggerFactory.getLogger(Suspicion.class);
+    private static final Log LOG = Log.of(Suspicion.class);
 
     /**
      * A suspected divergence is reported after this many calls of {@link #step} without progress, and after

@@ -3,6 +3,7 @@ package io.raftkit.runtime.divergence;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.ReplicaDifference;
+import io.raftkit.phrases.Log;
 import io.raftkit.runtime.checksum.RunChecksums;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
@@ -20,8 +21,6 @@ import io.raftkit.runtime.version.Rollout;
 import io.raftkit.spi.EventLoop;
 import jakarta.inject.Inject;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Checks that this node's application version behaves like the active one until it becomes active itself (ADR 0031).
@@ -31,7 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 @NodeScope
 final class UpgradeCheck {
-    private static final Logger LOG = LoggerFactory.getLogger(UpgradeCheck.class);
+    private static final Log LOG = Log.of(UpgradeCheck.class);
 
     /** The node becomes ready after this many calls of {@link #step} in which no verdict was to be expected. */
     private static final int MAX_IDLE_STEPS = 10;

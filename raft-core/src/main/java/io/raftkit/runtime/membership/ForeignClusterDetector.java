@@ -6,6 +6,7 @@ import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Risk;
+import io.raftkit.phrases.Log;
 import io.raftkit.runtime.node.Availability;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
@@ -21,8 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Detects servers of other clusters (strangers) that treat this node as their member, or that the user has listed. They
@@ -43,7 +42,7 @@ import org.slf4j.LoggerFactory;
  */
 @NodeScope
 public final class ForeignClusterDetector {
-    private static final Logger LOG = LoggerFactory.getLogger(ForeignClusterDetector.class);
+    private static final Log LOG = Log.of(ForeignClusterDetector.class);
     private static final int MAX_STRANGERS = 8;
     private static final Duration GREETING_INTERVAL = Duration.ofSeconds(5);
 

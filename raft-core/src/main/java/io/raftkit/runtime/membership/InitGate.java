@@ -8,6 +8,7 @@ import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RecoveredLog;
+import io.raftkit.phrases.Log;
 import io.raftkit.runtime.node.Availability;
 import io.raftkit.runtime.node.Bootstrap;
 import io.raftkit.runtime.node.Lifecycle;
@@ -23,8 +24,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a new cluster from beginning until somebody calls {@link #init} on one member, because members whose volumes
@@ -37,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 @NodeScope
 public final class InitGate {
-    private static final Logger LOG = LoggerFactory.getLogger(InitGate.class);
+    private static final Log LOG = Log.of(InitGate.class);
 
     /**
      * Loopback, or the form that the examples use with a {@code MemoryNetwork}. Judges only the text: a lookup could

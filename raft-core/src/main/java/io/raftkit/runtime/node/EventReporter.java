@@ -10,6 +10,7 @@ import io.raftkit.model.Risk;
 import io.raftkit.model.ServerRole;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotProgress;
+import io.raftkit.phrases.Log;
 import io.raftkit.phrases.Phrase;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.NodeListener;
@@ -21,15 +22,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reports each event of a node to all that it concerns, in this order: the node's {@link Availability}, the log, the
  * observer and the listener. So a listener that sends a request already sees the effect of the event. From any thread.
  */
 public final class EventReporter implements RiskSource {
-    private static final Logger LOG = LoggerFactory.getLogger(EventReporter.class);
+    private static final Log LOG = Log.of(EventReporter.class);
 
     private final NodeSettings settings;
     private final NodeListener listener;
@@ -75,7 +74,7 @@ public final class EventReporter implements RiskSource {
     }
 
     /** Logs a line that all groups of a host may write at once. The host lowers most of them to DEBUG. */
-    public void info(Logger logger, String format, Object... arguments) {
+    public void info(Log logger, String format, Object... arguments) {
         if (watch.mayLog()) {
             logger.info(format, arguments);
         } else {
@@ -84,7 +83,7 @@ public final class EventReporter implements RiskSource {
     }
 
     /** Like {@link #info}, for a warning. */
-    public void warn(Logger logger, String format, Object... arguments) {
+    public void warn(Log logger, String format, Object... arguments) {
         if (watch.mayLog()) {
             logger.warn(format, arguments);
         } else {

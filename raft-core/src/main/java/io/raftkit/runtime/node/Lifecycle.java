@@ -4,17 +4,16 @@ import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.NodeStoppedException;
 import io.raftkit.error.StorageException;
 import io.raftkit.phrases.Causes;
+import io.raftkit.phrases.Log;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Whether the node is running, closed or failed; a failed node does nothing more. From any thread. */
 public final class Lifecycle {
-    private static final Logger LOG = LoggerFactory.getLogger(Lifecycle.class);
+    private static final Log LOG = Log.of(Lifecycle.class);
 
     private final NodeSettings settings;
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();

@@ -1,5 +1,6 @@
 package io.raftkit.runtime.node;
 
+import io.raftkit.phrases.Log;
 import io.raftkit.spi.NodeListener;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -8,12 +9,10 @@ import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Passes each event of a node to several listeners. A proxy, so that it cannot miss an event that is added later. */
 public final class Listeners implements InvocationHandler {
-    private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
+    private static final Log LOG = Log.of(Listeners.class);
 
     private final List<NodeListener> all;
 

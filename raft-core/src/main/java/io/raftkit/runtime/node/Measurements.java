@@ -1,14 +1,13 @@
 package io.raftkit.runtime.node;
 
 import io.raftkit.model.NodeStatus;
+import io.raftkit.phrases.Log;
 import io.raftkit.spi.NodeObserver;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Passes measurements to the node's observer, if it has one, on the thread that took them. */
 public final class Measurements {
-    private static final Logger LOG = LoggerFactory.getLogger(Measurements.class);
+    private static final Log LOG = Log.of(Measurements.class);
 
     private final NodeSettings settings;
     private volatile NodeObserver observer = NodeObserver.NONE;

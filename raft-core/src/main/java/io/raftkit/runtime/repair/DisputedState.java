@@ -3,6 +3,7 @@ package io.raftkit.runtime.repair;
 import io.raftkit.backup.BackupFile;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Risk;
+import io.raftkit.phrases.Log;
 import io.raftkit.runtime.apply.Applier;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
@@ -21,8 +22,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Saves a {@linkplain ConditionTracker#isDisputed disputed} state, which may be the only correct one, before the node
@@ -31,7 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 @NodeScope
 public final class DisputedState implements SnapshotReceiver.Gate {
-    private static final Logger LOG = LoggerFactory.getLogger(DisputedState.class);
+    private static final Log LOG = Log.of(DisputedState.class);
 
     /** The first copy is never replaced, since all later states derive from its replacement. The second one is. */
     private static final List<String> FILES = List.of("disputed-1.backup", "disputed-2.backup");

@@ -1,6 +1,7 @@
 package io.raftkit.runtime.repair;
 
 import io.raftkit.model.Risk;
+import io.raftkit.phrases.Log;
 import io.raftkit.runtime.apply.SnapshotRequests;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
@@ -27,8 +28,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Verifies the files of a node slowly, and repairs corrupt ones (ADR 0051). Each chunk is verified in a task of the
@@ -43,7 +42,7 @@ import org.slf4j.LoggerFactory;
  */
 @NodeScope
 public final class Scrubber {
-    private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
+    private static final Log LOG = Log.of(Scrubber.class);
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
     private static final long MINUTE = Duration.ofMinutes(1).toNanos();
     private static final long HOUR = Duration.ofHours(1).toNanos();

@@ -3,6 +3,7 @@ package io.raftkit.runtime.repair;
 import io.raftkit.consensus.Message;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
+import io.raftkit.phrases.Log;
 import io.raftkit.runtime.apply.StateReplacer;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
@@ -19,8 +20,6 @@ import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Fetches another copy of a snapshot that the store has failed to open for a long time. A damaged copy cannot be told
@@ -29,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 @NodeScope
 public final class SnapshotRefetch {
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotRefetch.class);
+    private static final Log LOG = Log.of(SnapshotRefetch.class);
     private static final Duration FIRST_PAUSE = Duration.ofSeconds(15);
     private static final Duration MAX_PAUSE = Duration.ofMinutes(30);
 

@@ -3,6 +3,7 @@ package io.raftkit.runtime.replication;
 import io.raftkit.consensus.Effect;
 import io.raftkit.consensus.Input;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.phrases.Log;
 import io.raftkit.runtime.apply.Applier;
 import io.raftkit.runtime.apply.StateReplacer;
 import io.raftkit.runtime.node.Inbox;
@@ -12,8 +13,6 @@ import io.raftkit.runtime.snapshot.SnapshotReceiver;
 import io.raftkit.runtime.state.Durability;
 import jakarta.inject.Inject;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether and when another node's snapshot replaces this node's log. Runs on the raft loop.
@@ -27,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 @NodeScope
 public final class SnapshotInstaller {
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotInstaller.class);
+    private static final Log LOG = Log.of(SnapshotInstaller.class);
 
     private final Durability durability;
     private final SnapshotReceiver receiver;

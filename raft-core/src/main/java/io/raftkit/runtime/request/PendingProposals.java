@@ -20,6 +20,7 @@ import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Proposal;
 import io.raftkit.model.RequestId;
+import io.raftkit.phrases.Log;
 import io.raftkit.runtime.admission.ProposalLoadShedder;
 import io.raftkit.runtime.node.Availability;
 import io.raftkit.runtime.node.Inbox;
@@ -40,8 +41,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Commands whose outcome is not known yet, from clients of this node or forwarded by other servers.
@@ -52,7 +51,7 @@ import org.slf4j.LoggerFactory;
  */
 @NodeScope
 public final class PendingProposals {
-    private static final Logger LOG = LoggerFactory.getLogger(PendingProposals.class);
+    private static final Log LOG = Log.of(PendingProposals.class);
 
     /** Heap bytes per request, besides the command: future, ids, message. */
     private static final long OVERHEAD_BYTES = 256;

@@ -3,6 +3,7 @@ package io.raftkit.runtime.request;
 import io.raftkit.error.OverloadedException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Risk;
+import io.raftkit.phrases.Log;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeSettings;
@@ -13,8 +14,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Answers queries from their {@link QueryCapture}, on a few event loops that are opened when they are needed. A waiting
@@ -22,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * called under the lock.
  */
 final class QueryPool {
-    private static final Logger LOG = LoggerFactory.getLogger(QueryPool.class);
+    private static final Log LOG = Log.of(QueryPool.class);
     private static final int MAX_RUNNING = 4;
     private static final int MAX_WAITING = 16_384;
 

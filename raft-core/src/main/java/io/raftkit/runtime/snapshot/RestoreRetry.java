@@ -1,5 +1,6 @@
 package io.raftkit.runtime.snapshot;
 
+import io.raftkit.phrases.Log;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
@@ -8,8 +9,6 @@ import io.raftkit.runtime.state.ConditionTracker;
 import io.raftkit.runtime.state.ReplicaCondition;
 import io.raftkit.spi.EventLoop;
 import jakarta.inject.Inject;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Repeats a restore that could not begin because the snapshot store is unavailable. Meanwhile the replica counts as
@@ -17,7 +16,7 @@ import org.slf4j.LoggerFactory;
  */
 @NodeScope
 public final class RestoreRetry {
-    private static final Logger LOG = LoggerFactory.getLogger(RestoreRetry.class);
+    private static final Log LOG = Log.of(RestoreRetry.class);
 
     /** The longest pause between two attempts, in election timeouts. */
     private static final int MAX_PAUSE_TIMEOUTS = 8;

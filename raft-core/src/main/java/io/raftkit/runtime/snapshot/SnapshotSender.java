@@ -8,6 +8,7 @@ import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotChunk;
 import io.raftkit.model.SnapshotId;
 import io.raftkit.model.SnapshotProgress;
+import io.raftkit.phrases.Log;
 import io.raftkit.runtime.node.EventReporter;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
@@ -34,8 +35,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends the snapshots in this node's store to other nodes, in two steps:
@@ -51,7 +50,7 @@ import org.slf4j.LoggerFactory;
  */
 @NodeScope
 public final class SnapshotSender {
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotSender.class);
+    private static final Log LOG = Log.of(SnapshotSender.class);
 
     /** A transfer without a sign of progress for this many election timeouts no longer counts as active. */
     private static final int ACTIVE_TIMEOUTS = 5;

@@ -1,5 +1,6 @@
 package io.raftkit.runtime.snapshot;
 
+import io.raftkit.phrases.Log;
 import io.raftkit.runtime.checksum.RunChecksums;
 import io.raftkit.runtime.checksum.StateHash;
 import io.raftkit.runtime.node.Lifecycle;
@@ -22,8 +23,6 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Hashes a state on the heap at a requested entry. As for a snapshot, but never at the same time, the state is captured
@@ -31,7 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 @NodeScope
 public final class StateHasher {
-    private static final Logger LOG = LoggerFactory.getLogger(StateHasher.class);
+    private static final Log LOG = Log.of(StateHasher.class);
     private static final long NO_LIMIT = Long.MAX_VALUE;
     private static final int REST_FACTOR = 20;
 

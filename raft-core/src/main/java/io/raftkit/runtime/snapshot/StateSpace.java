@@ -1,6 +1,7 @@
 package io.raftkit.runtime.snapshot;
 
 import io.raftkit.model.Snapshot;
+import io.raftkit.phrases.Log;
 import io.raftkit.runtime.node.DiskPolicy;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
@@ -8,8 +9,6 @@ import io.raftkit.runtime.state.ConditionTracker;
 import io.raftkit.spi.SnapshotStore;
 import jakarta.inject.Inject;
 import java.io.IOException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Divides disk space between a state on disk, its log and its snapshots. The state has priority: entries before its
@@ -18,7 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 @NodeScope
 public final class StateSpace {
-    private static final Logger LOG = LoggerFactory.getLogger(StateSpace.class);
+    private static final Log LOG = Log.of(StateSpace.class);
 
     private final DiskPolicy disk;
     private final SnapshotStore snapshots;

@@ -7,14 +7,13 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.RecoveredLog;
+import io.raftkit.phrases.Log;
 import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.LogStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Ties a directory to a log, wherever that is stored, by a file with the log's incarnation. With any other log, a node
@@ -23,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * @param isOfDefaultLog whether the node is about to use the default log, in the subdirectory {@code log}
  */
 public record LogBinding(Path directory, boolean isOfDefaultLog) implements MarkedLog.Check {
-    private static final Logger LOG = LoggerFactory.getLogger(LogBinding.class);
+    private static final Log LOG = Log.of(LogBinding.class);
 
     private static final String DEFAULT = " default";
 

@@ -9,6 +9,7 @@ import io.raftkit.model.LogEntry;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
+import io.raftkit.phrases.Log;
 import io.raftkit.runtime.session.StatePosition;
 import io.raftkit.runtime.state.Durability;
 import io.raftkit.spi.LogStore;
@@ -21,13 +22,11 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Claims the open stores of a node, and describes them to {@link StoreAssessment}. */
 public final class StoreCheck {
 
-    private static final Logger LOG = LoggerFactory.getLogger(StoreCheck.class);
+    private static final Log LOG = Log.of(StoreCheck.class);
 
     private final GroupId group;
     private final NodeId self;

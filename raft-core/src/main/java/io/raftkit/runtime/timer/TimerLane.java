@@ -3,16 +3,15 @@ package io.raftkit.runtime.timer;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Risk;
 import io.raftkit.model.TimedCommand;
+import io.raftkit.phrases.Log;
 import io.raftkit.runtime.node.Risks;
 import io.raftkit.spi.TimerSource;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The timers of one state machine: backs off while they make no progress, and reports a risk if that lasts. */
 final class TimerLane {
-    private static final Logger LOG = LoggerFactory.getLogger(TimerLane.class);
+    private static final Log LOG = Log.of(TimerLane.class);
 
     /** The minimum pause between two timer commands. */
     static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);

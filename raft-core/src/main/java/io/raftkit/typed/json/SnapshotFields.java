@@ -1,6 +1,7 @@
 package io.raftkit.typed.json;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.phrases.Log;
 import io.raftkit.shapes.Schema;
 import io.raftkit.shapes.Schema.Node;
 import io.raftkit.shapes.SnapshotScope;
@@ -11,7 +12,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides which unknown fields to ignore in a snapshot that the application writes itself, for which the cluster
@@ -142,7 +142,7 @@ final class SnapshotFields {
     private void report(Set<String> ignored, SnapshotScope scope) {
         if (reported.addAll(ignored)) {
             // No static logger: outside a node, the codecs must work without slf4j.
-            LoggerFactory.getLogger(SnapshotFields.class)
+            Log.of(SnapshotFields.class)
                     .warn(
                             "a snapshot of version {} has the fields {}, which version {} lacks and ignores",
                             scope.versionInForce(),

@@ -31,6 +31,7 @@ import io.raftkit.client.access.AuditLog;
 import io.raftkit.libraries.DirectMemory;
 import io.raftkit.model.Bytes;
 import io.raftkit.phrases.Causes;
+import io.raftkit.phrases.Log;
 import io.raftkit.server.http.HttpRequest;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.http.RequestHandler;
@@ -54,8 +55,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One connection of a client, whose requests are answered one after the other:
@@ -68,7 +67,7 @@ import org.slf4j.LoggerFactory;
 // A failed write closes the connection, and channelInactive handles that. Netty formats only java.util.Date for HTTP.
 @SuppressWarnings({"FutureReturnValueIgnored", "JavaUtilDate"})
 final class HttpConnection extends ChannelInboundHandlerAdapter implements ClientWaits.Waiting {
-    private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
+    private static final Log LOG = Log.of(HttpConnection.class);
     private static final int LONG_BODY_BYTES = 64 << 10;
 
     /** The progress of the response to the current request. */

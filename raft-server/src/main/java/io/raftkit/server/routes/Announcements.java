@@ -6,6 +6,7 @@ import io.raftkit.model.Incarnation;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.phrases.Log;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -13,8 +14,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Removes members that were added, but have not connected within an hour. Until a member connects for the first time,
@@ -23,7 +22,7 @@ import org.slf4j.LoggerFactory;
 public final class Announcements {
     static final Duration VALIDITY = Duration.ofHours(1);
 
-    private static final Logger LOG = LoggerFactory.getLogger(Announcements.class);
+    private static final Log LOG = Log.of(Announcements.class);
     private static final Duration RETRY = Duration.ofMinutes(1);
 
     /** Supplies the node's {@link Administration}; empty while the node does not run. */

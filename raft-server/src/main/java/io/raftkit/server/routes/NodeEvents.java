@@ -8,6 +8,7 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.ServerRole;
 import io.raftkit.model.SnapshotProgress;
+import io.raftkit.phrases.Log;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.setup.FormerMembers;
 import io.raftkit.server.setup.Json;
@@ -21,12 +22,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Remembers the events of a node that its server acts on or shows. */
 public final class NodeEvents implements NodeListener {
-    private static final Logger LOG = LoggerFactory.getLogger(NodeEvents.class);
+    private static final Log LOG = Log.of(NodeEvents.class);
 
     private static final String REMOVED =
             "this node was removed from the cluster and does not know its current members."

@@ -1,6 +1,7 @@
 package io.raftkit.server.settings;
 
 import io.raftkit.phrases.ByteOrderMarks;
+import io.raftkit.phrases.Log;
 import io.raftkit.server.setup.Spelling;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -11,12 +12,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Reads settings by name, from properties, the environment and flags. */
 public final class TextSources {
-    private static final Logger LOG = LoggerFactory.getLogger(TextSources.class);
+    private static final Log LOG = Log.of(TextSources.class);
     private static final String PROPERTIES = "raftkit.";
     private static final String VARIABLES = "RAFTKIT_";
 

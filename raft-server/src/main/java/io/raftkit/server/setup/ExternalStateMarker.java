@@ -1,19 +1,18 @@
 package io.raftkit.server.setup;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.phrases.Log;
 import io.raftkit.spi.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An empty file that tells {@code storage verify} that the application keeps a server's snapshots or state itself.
  * Without it, an unused default snapshot store looks like one that has lost its snapshots.
  */
 public record ExternalStateMarker(Path directory) {
-    private static final Logger LOG = LoggerFactory.getLogger(ExternalStateMarker.class);
+    private static final Log LOG = Log.of(ExternalStateMarker.class);
 
     private Path file() {
         return directory.resolve(".external-state");

@@ -7,6 +7,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Risk;
+import io.raftkit.phrases.Log;
 import io.raftkit.phrases.Quoting;
 import io.raftkit.recovery.Restore;
 import io.raftkit.runtime.startup.LogBinding;
@@ -31,8 +32,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The data directory of one server. It contains {@code log}, {@code snapshots}, {@code state} (if it is on disk),
@@ -44,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * does not change data. The cluster and its members are not checked here: they are in the log.
  */
 public final class ServerDirectory implements RiskSource, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(ServerDirectory.class);
+    private static final Log LOG = Log.of(ServerDirectory.class);
     private static final String OWNER = OwnerFile.NAME;
     private static final String PREFIX = "node=";
     private static final String HOST = OwnerFile.HOST;

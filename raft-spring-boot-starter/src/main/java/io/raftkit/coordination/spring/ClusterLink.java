@@ -9,6 +9,7 @@ import io.raftkit.coordination.Coordination;
 import io.raftkit.error.RaftException;
 import io.raftkit.error.StorageException;
 import io.raftkit.error.TransportException;
+import io.raftkit.phrases.Log;
 import io.raftkit.server.RaftServer;
 import io.raftkit.server.RaftServerBuilder;
 import io.raftkit.spi.StateMachine;
@@ -19,8 +20,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
@@ -35,7 +34,7 @@ final class ClusterLink implements AutoCloseable {
      */
     private static final int APPLICATION_SINCE = 1;
 
-    private static final Logger LOG = LoggerFactory.getLogger(ClusterLink.class);
+    private static final Log LOG = Log.of(ClusterLink.class);
 
     private final Coordination coordination;
     private final @Nullable RaftClient client;

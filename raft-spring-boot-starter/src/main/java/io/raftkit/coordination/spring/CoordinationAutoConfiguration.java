@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkit.RaftAccess;
 import io.raftkit.Session;
 import io.raftkit.coordination.Coordination;
+import io.raftkit.phrases.Log;
 import io.raftkit.server.RaftServer;
 import io.raftkit.server.RaftServerBuilder;
 import io.raftkit.spi.StateMachine;
@@ -12,8 +13,6 @@ import io.raftkit.typed.Protocol;
 import io.raftkit.typed.TypedClient;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -45,7 +44,7 @@ import org.springframework.core.env.Environment;
 @AutoConfiguration(before = ApplicationAvailabilityAutoConfiguration.class)
 @EnableConfigurationProperties(CoordinationProperties.class)
 public final class CoordinationAutoConfiguration {
-    private static final Logger LOG = LoggerFactory.getLogger(CoordinationAutoConfiguration.class);
+    private static final Log LOG = Log.of(CoordinationAutoConfiguration.class);
 
     /** Not lazy, so that a misspelt property fails the start even with lazy initialization. */
     @Bean

@@ -4,6 +4,7 @@ import io.raftkit.coordination.Coordination;
 import io.raftkit.coordination.Lease;
 import io.raftkit.coordination.Leases;
 import io.raftkit.phrases.Durations;
+import io.raftkit.phrases.Log;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -14,8 +15,6 @@ import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Lets ShedLock's {@code @SchedulerLock} use the cluster. Each lock is a {@link Lease} of the same name, so {@code
@@ -24,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * <p>If there is no leader for ten seconds, {@link #lock} throws an exception, and the job does not run.
  */
 public final class CoordinationLockProvider implements ExtensibleLockProvider {
-    private static final Logger LOG = LoggerFactory.getLogger(CoordinationLockProvider.class);
+    private static final Log LOG = Log.of(CoordinationLockProvider.class);
 
     /** How long unlocking waits for the cluster to confirm the release, which then continues in the background. */
     private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(2);

@@ -5,6 +5,7 @@ import io.raftkit.RaftNode;
 import io.raftkit.client.RaftClient;
 import io.raftkit.coordination.Coordination;
 import io.raftkit.error.NodeStoppedException;
+import io.raftkit.phrases.Log;
 import io.raftkit.server.RaftServer;
 import io.raftkit.spi.SessionLink;
 import java.util.Map;
@@ -17,8 +18,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
@@ -32,7 +31,7 @@ import org.springframework.context.ConfigurableApplicationContext;
  * {@link LivenessState#BROKEN}.
  */
 final class FailureWatch implements DestructionAwareBeanPostProcessor, ApplicationContextAware, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(FailureWatch.class);
+    private static final Log LOG = Log.of(FailureWatch.class);
 
     /** The polling interval. Polling is needed because listeners cannot be added to a server once it is built. */
     private static final long POLL_MILLIS = 500;

@@ -3,12 +3,11 @@ package io.raftkit.coordination.spring;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Suffrage;
+import io.raftkit.phrases.Log;
 import io.raftkit.server.RaftServer;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.availability.ApplicationAvailabilityBean;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.AvailabilityState;
@@ -21,7 +20,7 @@ import org.springframework.boot.availability.ReadinessState;
  * publishes.
  */
 final class NodeAvailability extends ApplicationAvailabilityBean {
-    private static final Logger LOG = LoggerFactory.getLogger(NodeAvailability.class);
+    private static final Log LOG = Log.of(NodeAvailability.class);
 
     /**
      * How long an instance that was ready stays ready without a leader, so that an election does not stop its traffic.

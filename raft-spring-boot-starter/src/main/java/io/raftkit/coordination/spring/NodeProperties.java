@@ -1,6 +1,7 @@
 package io.raftkit.coordination.spring;
 
 import io.raftkit.model.Suffrage;
+import io.raftkit.phrases.Log;
 import io.raftkit.server.RaftServer;
 import io.raftkit.server.RaftServerBuilder;
 import java.nio.file.Path;
@@ -16,13 +17,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.util.StringUtils;
 
 /** Translates the properties into the settings of a {@link RaftServer}, which checks them. */
 final class NodeProperties {
-    private static final Logger LOG = LoggerFactory.getLogger(NodeProperties.class);
+    private static final Log LOG = Log.of(NodeProperties.class);
     private static final Pattern POD = Pattern.compile("([^.]+)-([0-9]{1,6})(?:\\..*)?");
 
     /** Maps a server setting to the name of its property, where the two differ. */

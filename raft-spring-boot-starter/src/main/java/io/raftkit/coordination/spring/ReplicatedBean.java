@@ -2,6 +2,7 @@ package io.raftkit.coordination.spring;
 
 import io.raftkit.RaftNode;
 import io.raftkit.model.Bytes;
+import io.raftkit.phrases.Log;
 import io.raftkit.runtime.state.UsedStateMachines;
 import io.raftkit.server.RaftServer;
 import io.raftkit.spi.StateMachine;
@@ -10,13 +11,11 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationContext;
 
 /** Chooses the application's state machine for the starter's node. One object must never be in two nodes. */
 final class ReplicatedBean {
-    private static final Logger LOG = LoggerFactory.getLogger(ReplicatedBean.class);
+    private static final Log LOG = Log.of(ReplicatedBean.class);
 
     private ReplicatedBean() {}
 

@@ -1,5 +1,6 @@
 package io.raftkit.coordination.spring;
 
+import io.raftkit.phrases.Log;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.List;
@@ -7,8 +8,6 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.PropertyMatches;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.BindHandler;
@@ -28,7 +27,7 @@ import org.springframework.util.ReflectionUtils;
  * port open.
  */
 final class UnknownProperties {
-    private static final Logger LOG = LoggerFactory.getLogger(UnknownProperties.class);
+    private static final Log LOG = Log.of(UnknownProperties.class);
     private static final Pattern DASH = Pattern.compile("[-_](\\w)");
     private static final int ELEMENTS_OF_PREFIX = 2;
 

@@ -4,6 +4,7 @@ import io.raftkit.error.DamagedLogException;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.Risk;
+import io.raftkit.phrases.Log;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.SharedLog;
@@ -19,8 +20,6 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The durable logs of all groups of a host, in one sequence of segment files. One write and one sync make the queued
@@ -36,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * }</pre>
  */
 public final class MapDbSharedLog implements SharedLog, RiskSource {
-    private static final Logger LOG = LoggerFactory.getLogger(MapDbSharedLog.class);
+    private static final Log LOG = Log.of(MapDbSharedLog.class);
 
     private final StoreDirectory directory;
     private final MapDbOptions options;

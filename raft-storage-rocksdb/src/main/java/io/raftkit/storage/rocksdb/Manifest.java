@@ -1,6 +1,7 @@
 package io.raftkit.storage.rocksdb;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.phrases.Log;
 import io.raftkit.spi.PrivateFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,8 +14,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.zip.CRC32C;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The synced part of RocksDB's manifest, which lists the table files. RocksDB treats a truncated manifest as an
@@ -24,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * @param length the bytes that were synced
  */
 record Manifest(Path file, long length) {
-    private static final Logger LOG = LoggerFactory.getLogger(Manifest.class);
+    private static final Log LOG = Log.of(Manifest.class);
     private static final String RECORD = "manifest.length";
     private static final int RECORD_BYTES = Long.BYTES + Integer.BYTES;
 

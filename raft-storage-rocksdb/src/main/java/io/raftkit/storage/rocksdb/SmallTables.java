@@ -1,5 +1,6 @@
 package io.raftkit.storage.rocksdb;
 
+import io.raftkit.phrases.Log;
 import java.util.ArrayList;
 import java.util.List;
 import org.rocksdb.ColumnFamilyHandle;
@@ -9,15 +10,13 @@ import org.rocksdb.LevelMetaData;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileMetaData;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Merges small table files that are neighbours. Each commit writes a file, and RocksDB merges only files whose keys
  * overlap. So with ascending keys, such as times, even a small state would get up to a million files a year.
  */
 final class SmallTables {
-    private static final Logger LOG = LoggerFactory.getLogger(SmallTables.class);
+    private static final Log LOG = Log.of(SmallTables.class);
 
     /** The number of commits between two merges. These commits add fewer files than one merge can combine. */
     static final int COMMITS_PER_MERGE = 32;

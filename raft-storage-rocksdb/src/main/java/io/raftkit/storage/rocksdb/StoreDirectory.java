@@ -8,6 +8,7 @@ import io.raftkit.damage.StateDamage;
 import io.raftkit.error.DamagedStateException;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
+import io.raftkit.phrases.Log;
 import io.raftkit.spi.DirectoryLock;
 import io.raftkit.spi.DurableFiles;
 import java.io.Closeable;
@@ -20,8 +21,6 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The locked directory of a state.
@@ -38,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * <p>Opening deletes all checkpoints, and all databases but the current one.
  */
 final class StoreDirectory implements Closeable {
-    private static final Logger LOG = LoggerFactory.getLogger(StoreDirectory.class);
+    private static final Log LOG = Log.of(StoreDirectory.class);
     private static final String LOCK = "state.lock";
     private static final String CURRENT = "current";
     private static final String DATABASE = "db-";

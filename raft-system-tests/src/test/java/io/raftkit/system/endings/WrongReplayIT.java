@@ -107,8 +107,7 @@ class WrongReplayIT {
             sell(server, BURST);
         }
         assertThat(warnings.list).hasSize(1);
-        Object[] facts = warnings.list.get(0).getArgumentArray();
-        String until = String.valueOf(facts[facts.length - 1]);
+        String until = warnings.list.get(0).getFormattedMessage().replaceFirst(".* with entry ", "");
 
         Path rewound = directory.resolve("rewound");
         assertThat(Main.commandLine()

@@ -98,6 +98,8 @@ class ArchitectureTest {
     private static final Pattern BANNED_NAME = Pattern.compile(
             "(?:Abstract|Base|Default)(?:[A-Z].*)?|.*(?:Impl|Manager|Helper|Utils?|Abstract|Default|Base|Data|Info)");
 
+    private static final String LOG = ROOT + ".phrases.Log";
+
     private static final int MAX_CONSTRUCTOR_PARAMETERS = 14;
 
     /** The classes above that limit, with their number of parameters. Never add an entry or raise a number. */
@@ -212,6 +214,7 @@ class ArchitectureTest {
                                 "java.util.concurrent..",
                                 "org.slf4j..",
                                 "dagger..")
+                        .or(name(LOG))
                         .or(type(Clock.class))
                         .or(type(Thread.class)))
                 .check(OURS);
@@ -264,6 +267,16 @@ class ArchitectureTest {
                 .and()
                 .doNotHaveFullyQualifiedName("io.raftkit.testkit.contract.GapReport") // a test may have no logger
                 .should(ACCESS_STANDARD_STREAMS)
+                .check(LIBRARIES);
+    }
+
+    @Test
+    void librariesLogOnlyThroughLog() {
+        noClasses()
+                .that(not(name(LOG)))
+                .should()
+                .dependOnClassesThat(name("org.slf4j.Logger").or(name("org.slf4j.LoggerFactory")))
+                .because("Log keeps a name with a line break from forging a line")
                 .check(LIBRARIES);
     }
 

@@ -74,13 +74,15 @@ public final class Boundaries {
                     Set.of(
                             "damage.*",
                             "libraries.*",
-                            "phrases.Phrase",
+                            "phrases.*",
                             "store.IdleMark",
                             "store.SharedDisk",
                             "store.SharedStore")),
-            Map.entry("raft-storage-rocksdb", Set.of("damage.*", "phrases.Durations")),
+            Map.entry("raft-storage-rocksdb", Set.of("damage.*", "phrases.*")),
             Map.entry("raft-metrics", Set.of("phrases.Causes")),
-            Map.entry("raft-snapshot", Set.of("backup.*", "damage.*", "libraries.*", "typed.state.MapKind")),
+            Map.entry(
+                    "raft-snapshot",
+                    Set.of("backup.*", "damage.*", "libraries.*", "phrases.Log", "typed.state.MapKind")),
             Map.entry(
                     "raft-client",
                     Set.of(
@@ -133,7 +135,7 @@ public final class Boundaries {
                             "transport.netty.wire.CertificateNames",
                             "server.setup.*",
                             "transport.netty.tls.HttpsTrust")),
-            Map.entry("raft-spring-boot-starter", Set.of("phrases.Durations", "runtime.state.UsedStateMachines")),
+            Map.entry("raft-spring-boot-starter", Set.of("phrases.*", "runtime.state.UsedStateMachines")),
             Map.entry(
                     "raft-examples",
                     Set.of(
@@ -142,6 +144,7 @@ public final class Boundaries {
                             "cli.cluster.BenchCommand",
                             "cli.terminal.DurationConverter",
                             "cli.terminal.NewPathConverter",
+                            "phrases.Quoting",
                             "server.settings.Settings",
                             "server.setup.BadInputException",
                             "server.setup.ConflictingSettingsException",

@@ -71,7 +71,7 @@ class PrintedDurationsTest {
         public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
             if (name.equals("toString")) {
                 checkOperands(1);
-            } else if (owner.matches("java/lang/String.*|java/io/Print.*|org/slf4j/.*")) {
+            } else if (owner.matches("java/lang/String.*|java/io/Print.*|org/slf4j/.*|io/raftkit/phrases/Log")) {
                 checkOperands(argumentSlots(descriptor));
             }
             super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);

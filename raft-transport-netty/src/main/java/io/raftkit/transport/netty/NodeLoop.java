@@ -5,6 +5,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import io.raftkit.error.TransportException;
 import io.raftkit.libraries.Library;
+import io.raftkit.phrases.Log;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.transport.netty.wire.NettyLibrary;
 import io.raftkit.transport.netty.wire.Sockets;
@@ -15,8 +16,6 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The event loop of a transport. The node can also run on it, so that it handles messages on the thread that receives
@@ -28,7 +27,7 @@ import org.slf4j.LoggerFactory;
 // A scheduled task is dropped only when the event loop shuts down, and the node is closed then.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class NodeLoop implements EventLoop {
-    private static final Logger LOG = LoggerFactory.getLogger(NodeLoop.class);
+    private static final Log LOG = Log.of(NodeLoop.class);
     private static final int CLOSE_SECONDS = 5;
 
     private final Sockets sockets;

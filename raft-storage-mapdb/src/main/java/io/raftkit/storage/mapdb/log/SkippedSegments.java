@@ -1,13 +1,12 @@
 package io.raftkit.storage.mapdb.log;
 
 import io.raftkit.error.DamagedLogException;
+import io.raftkit.phrases.Log;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.LogStore;
 import io.raftkit.storage.mapdb.files.RootCause;
 import io.raftkit.storage.mapdb.segment.SegmentVerifier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Verifies the segments that {@link Recovery} skipped, and builds their indexes. A segment is scanned on demand when
@@ -17,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * hidden from readers, and the node compacts its log.
  */
 final class SkippedSegments {
-    private static final Logger LOG = LoggerFactory.getLogger(SkippedSegments.class);
+    private static final Log LOG = Log.of(SkippedSegments.class);
     private static final int PIECE_BYTES = 1 << 20;
 
     /** The pause after each piece, as a multiple of the time that the piece took. */

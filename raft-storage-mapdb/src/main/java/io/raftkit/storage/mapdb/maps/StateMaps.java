@@ -1,6 +1,7 @@
 package io.raftkit.storage.mapdb.maps;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.phrases.Log;
 import io.raftkit.storage.mapdb.maps.HashedKeys.ByBytes;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,8 +19,6 @@ import org.mapdb.DB;
 import org.mapdb.HTreeMap;
 import org.mapdb.Serializer;
 import org.mapdb.serializer.GroupSerializer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Opens the maps of one {@link DB}, with {@link HashedKeys} and {@link CorrectedSerializers} where they need them.
@@ -29,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * are then examined again.
  */
 public final class StateMaps {
-    private static final Logger LOG = LoggerFactory.getLogger(StateMaps.class);
+    private static final Log LOG = Log.of(StateMaps.class);
     private static final String PLACEMENTS = "raftkit.placements";
 
     /** The number of keys to spot-check when opening a hash map whose {@link ByBytes} mode is recorded. */

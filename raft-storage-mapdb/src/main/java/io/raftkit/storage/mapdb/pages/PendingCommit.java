@@ -1,18 +1,17 @@
 package io.raftkit.storage.mapdb.pages;
 
+import io.raftkit.phrases.Log;
 import io.raftkit.spi.DurableStateMachine.Commit;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A started commit of pages. It is written by the caller of {@code finish}, or earlier by a thread that has changed too
  * many further pages meanwhile.
  */
 final class PendingCommit implements Commit {
-    private static final Logger LOG = LoggerFactory.getLogger(PendingCommit.class);
+    private static final Log LOG = Log.of(PendingCommit.class);
 
     /** Its monitor guards this commit. */
     private final PageStore store;

@@ -1,5 +1,6 @@
 package io.raftkit.storage.mapdb.pages;
 
+import io.raftkit.phrases.Log;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -7,12 +8,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Temporary files for the changed pages of one commit that exceed the limit of the heap. */
 final class Spills {
-    private static final Logger LOG = LoggerFactory.getLogger(Spills.class);
+    private static final Log LOG = Log.of(Spills.class);
 
     private final Path path;
     private @Nullable DataFile file;

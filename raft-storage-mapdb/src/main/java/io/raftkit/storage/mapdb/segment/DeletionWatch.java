@@ -1,6 +1,7 @@
 package io.raftkit.storage.mapdb.segment;
 
 import io.raftkit.model.Risk;
+import io.raftkit.phrases.Log;
 import io.raftkit.phrases.Phrase;
 import io.raftkit.spi.NoSpaceException;
 import io.raftkit.spi.RiskSource;
@@ -18,8 +19,6 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Notices that files of an open log were deleted or replaced. Writes to such files still succeed, but a restart loses
@@ -31,7 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DeletionWatch implements RiskSource {
 
-    private static final Logger LOG = LoggerFactory.getLogger(DeletionWatch.class);
+    private static final Log LOG = Log.of(DeletionWatch.class);
     private static final long INTERVAL_NANOS = 1_000_000_000;
 
     private final Ownership ownership;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
+import io.raftkit.phrases.Log;
 import io.raftkit.spi.DiskListener;
 import io.raftkit.spi.DurableFiles;
 import io.raftkit.storage.mapdb.files.Ownership;
@@ -16,8 +17,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Remembers across restarts that recovery has removed a last batch that {@linkplain Tail#looksCorrupt looked corrupt}:
@@ -25,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * file stands for all groups, because the unreadable batch does not show which groups it has changed.
  */
 public final class DroppedWrite {
-    private static final Logger LOG = LoggerFactory.getLogger(DroppedWrite.class);
+    private static final Log LOG = Log.of(DroppedWrite.class);
 
     /** The groups of a host are repaired at about the same time, and share one write of the file. */
     private static final long SAVE_DELAY_NANOS = 200_000_000;

@@ -2,6 +2,7 @@ package io.raftkit.storage.mapdb.segment;
 
 import io.raftkit.error.DamagedLogException;
 import io.raftkit.model.CorruptRecordException;
+import io.raftkit.phrases.Log;
 import io.raftkit.storage.mapdb.LogReport;
 import io.raftkit.storage.mapdb.files.Identity;
 import io.raftkit.storage.mapdb.files.StoreDirectory;
@@ -11,8 +12,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.mapdb.volume.Volume;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Opens the segments of a log, and repairs its end after a crash. The caller reads the batches in between. Damage is a
@@ -25,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * and recorded as a {@link DroppedWrite}.
  */
 public final class SegmentRecovery {
-    private static final Logger LOG = LoggerFactory.getLogger(SegmentRecovery.class);
+    private static final Log LOG = Log.of(SegmentRecovery.class);
 
     private final StoreDirectory directory;
     private final Opener files;

@@ -3,6 +3,7 @@ package io.raftkit.storage.mapdb.segment;
 import io.raftkit.damage.DamageRecord;
 import io.raftkit.error.DamagedLogException;
 import io.raftkit.model.CorruptRecordException;
+import io.raftkit.phrases.Log;
 import io.raftkit.storage.mapdb.files.StoreDirectory;
 import java.io.IOException;
 import java.util.HashSet;
@@ -11,15 +12,13 @@ import java.util.Set;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Scans an open log for corruption that would prevent the next startup. The report is cleared when compaction removes
  * the corrupt segments.
  */
 public final class SegmentVerifier extends DamageRecord {
-    private static final Logger LOG = LoggerFactory.getLogger(SegmentVerifier.class);
+    private static final Log LOG = Log.of(SegmentVerifier.class);
 
     private final Supplier<List<SegmentFile>> segments;
     private final Batches batches;

@@ -22,13 +22,12 @@ import io.netty.channel.uring.IoUringIoHandler;
 import io.netty.channel.uring.IoUringServerSocketChannel;
 import io.netty.channel.uring.IoUringSocketChannel;
 import io.raftkit.libraries.DirectMemory;
+import io.raftkit.phrases.Log;
 import java.net.NoRouteToHostException;
 import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.nio.channels.NotYetConnectedException;
 import java.util.concurrent.ThreadFactory;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One of Netty's socket implementations, with its event loops. The code must also run with Netty 4.1, so only the part
@@ -44,7 +43,7 @@ public record Sockets(
         EventLoopGroup group,
         ChannelFactory<? extends ServerChannel> listening,
         ChannelFactory<? extends SocketChannel> connecting) {
-    private static final Logger LOG = LoggerFactory.getLogger("io.raftkit.transport.netty.NettyTransport");
+    private static final Log LOG = Log.named("io.raftkit.transport.netty.NettyTransport");
 
     /** More loops would not help: this many already read requests faster than a node can replicate them. */
     private static final int MAX_CLIENT_LOOPS = 8;

@@ -5,6 +5,7 @@ import io.raftkit.libraries.DirectMemory;
 import io.raftkit.libraries.Library;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.Risk;
+import io.raftkit.phrases.Log;
 import io.raftkit.spi.RiskSource;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,8 +16,6 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The log of one transport. A problem that recurs with every attempt is logged when it starts, when its reason changes,
@@ -25,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. It remembers a limited number of problems, because any client can cause new ones.
  */
 public final class TransportLog implements RiskSource {
-    private static final Logger LOG = LoggerFactory.getLogger("io.raftkit.transport.netty.NettyTransport");
+    private static final Log LOG = Log.named("io.raftkit.transport.netty.NettyTransport");
     private static final int MAX_PROBLEMS = 256;
     private static final long REMINDER_NANOS = TimeUnit.MINUTES.toNanos(10);
     private static final long NORMAL_RESTART_NANOS = TimeUnit.MINUTES.toNanos(1);
