@@ -25,6 +25,9 @@ public record NodePorts(
         NodeListener listener,
         Admission admission,
         HostServices hosting) {
+    /** Works like {@link Admission#ANY}, but shows that the application has not decided on it. */
+    public static final Admission NO_ADMISSION_CHOSEN = Admission.ANY::objection;
+
     public NodePorts {
         log = MarkedLog.of(log);
     }
