@@ -5,6 +5,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
 import io.raftkit.model.Risk;
 import io.raftkit.phrases.Log;
+import io.raftkit.shapes.Described;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Checked;
@@ -36,6 +37,7 @@ final class CommandReader<C> implements RiskSource {
     private static final int MAX_IGNORED_FIELDS = 16;
 
     private final Codec<C> codec;
+    private final Codec<C> ofChecked;
     private final boolean isThreadSafe;
     private long skipped;
     private final Set<String> ignoredFields = new HashSet<>();
@@ -43,7 +45,13 @@ final class CommandReader<C> implements RiskSource {
 
     CommandReader(Codec<C> codec) {
         this.codec = codec;
+        this.ofChecked = Descriptions.forCheckedCommands(codec);
         this.isThreadSafe = codec.isThreadSafe();
+    }
+
+    /** Computes the schema of the commands; empty if the codec has none. */
+    Optional<Described> describe() {
+        return Descriptions.of(ofChecked);
     }
 
     /** Calls {@link Codec#check}. Thread-safe. */
@@ -90,9 +98,11 @@ final class CommandReader<C> implements RiskSource {
     private C readChecked(ApplyContext context, Bytes command) {
         boolean isEarlier = context.checked() == Checked.BY_EARLIER_VERSION;
         try {
-            C value = strictly(() -> isEarlier ? codec.decodeEarlier(command) : codec.decode(command));
+            C value = strictly(() -> isEarlier ? ofChecked.decodeEarlier(command) : ofChecked.decode(command));
             if (isEarlier && ignoredFields.size() < MAX_IGNORED_FIELDS) {
-                objection(command).filter(ignoredFields::add).ifPresent(reason -> warnOfIgnoredField(context, reason));
+                objection(ofChecked, command)
+                        .filter(ignoredFields::add)
+                        .ifPresent(reason -> warnOfIgnoredField(context, reason));
             }
             return value;
         } catch (IllegalArgumentException e) {
@@ -121,9 +131,9 @@ final class CommandReader<C> implements RiskSource {
     }
 
     /** Why {@link Codec#decode} refuses a command; empty if it does not. */
-    private Optional<String> objection(Bytes command) {
+    private Optional<String> objection(Codec<C> reader, Bytes command) {
         try {
-            var unused = decode(command);
+            var unused = strictly(() -> reader.decode(command));
             return Optional.empty();
         } catch (RuntimeException e) {
             return Optional.of(String.valueOf(e.getMessage()));
@@ -149,7 +159,7 @@ final class CommandReader<C> implements RiskSource {
             if (!isLegacy) {
                 throwErrorIn(e);
             }
-            boolean isTooEarly = isLegacy && objection(command).isEmpty();
+            boolean isTooEarly = isLegacy && objection(codec, command).isEmpty();
             // If only the legacy decoder fails, all nodes reject the command alike, so there is no risk to report.
             if (!isTooEarly && risks.isEmpty()) {
                 risks = List.of(skippedAt(context));

@@ -51,6 +51,13 @@ final class DescribedProtobuf implements Described {
     private final Schema.Decoder shapes = new Schema.Decoder(Schema.PROTOBUF);
     private final Schema schema;
     private final Bytes shape;
+    private final Map<Descriptor, Integer> indexes = new HashMap<>();
+
+    /** The fields that the active schema has outside any oneof, whether or not this schema still has them. */
+    private volatile Set<Place> outsideOneofs = Set.of();
+
+    /** A field number in a message of this schema. */
+    private record Place(Node message, String number) {}
 
     DescribedProtobuf(Descriptor type) {
         Schema.Builder types = new Schema.Builder();
@@ -59,8 +66,8 @@ final class DescribedProtobuf implements Described {
         this.shape = schema.encode(Schema.PROTOBUF);
     }
 
-    private static int message(Schema.Builder types, Descriptor type) {
-        return types.add(type, () -> {
+    private int message(Schema.Builder types, Descriptor type) {
+        int index = types.add(type, () -> {
             Map<String, Part> parts = new HashMap<>();
             for (FieldDescriptor field : type.getFields().stream().sorted().toList()) {
                 OneofDescriptor oneof = field.getRealContainingOneof();
@@ -77,9 +84,11 @@ final class DescribedProtobuf implements Described {
                     .collect(Collectors.joining(" "));
             return new Node(Kind.RECORD, type.getName(), reserved, parts);
         });
+        indexes.put(type, index);
+        return index;
     }
 
-    private static int field(Schema.Builder types, FieldDescriptor field) {
+    private int field(Schema.Builder types, FieldDescriptor field) {
         String name = field.getType().name();
         int single = switch (field.getType()) {
             case GROUP -> -1;
@@ -145,6 +154,19 @@ final class DescribedProtobuf implements Described {
         return shapes.decode(shapeOfReader).flatMap(reader -> new Losses(reader, value).gravest());
     }
 
+    @Override
+    public void setActive(Bytes recorded) {
+        outsideOneofs = shapes.decode(recorded)
+                .map(active -> new Comparison(active).outsideOneofs())
+                .orElse(Set.of());
+    }
+
+    /** Whether the active schema proves that a field is no case of a oneof. */
+    boolean wasOutsideOneofs(Descriptor message, int number) {
+        Integer index = indexes.get(message);
+        return index != null && outsideOneofs.contains(new Place(schema.nodes().get(index), String.valueOf(number)));
+    }
+
     private final class Comparison {
         private final Schema earlier;
         private final Set<List<Node>> visited = new HashSet<>();
@@ -153,6 +175,19 @@ final class DescribedProtobuf implements Described {
         Comparison(Schema earlier) {
             this.earlier = earlier;
             compare(earlier.root(), schema.root(), "the message");
+        }
+
+        /** One message may replace several earlier ones, which must then agree. */
+        Set<Place> outsideOneofs() {
+            Map<Place, Boolean> isOutside = new HashMap<>();
+            for (List<Node> pair : visited) {
+                pair.get(0)
+                        .parts()
+                        .forEach((number, part) -> isOutside.merge(
+                                new Place(pair.get(1), number), oneofOf(part).isEmpty(), Boolean::logicalAnd));
+            }
+            isOutside.values().removeIf(each -> !each);
+            return isOutside.keySet();
         }
 
         private void compare(Node old, Node now, String place) {
@@ -245,12 +280,13 @@ final class DescribedProtobuf implements Described {
             }
             Node named = mine.kind() == Kind.RECORD ? mine : type;
             Set<String> present = new HashSet<>(); // the numbers of fields, and the names of oneofs
-            String unknown = null;
+            String possibleCase = null;
             for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
                 String number = String.valueOf(WireFormat.getTagFieldNumber(tag));
                 Part part = type.parts().get(number);
                 if (part == null) {
-                    unknown = label(named, number);
+                    String unknown = label(named, number);
+                    possibleCase = outsideOneofs.contains(new Place(mine, number)) ? possibleCase : unknown;
                     if (WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_START_GROUP) {
                         throw new IOException("an unknown group");
                     }
@@ -266,8 +302,8 @@ final class DescribedProtobuf implements Described {
             }
             for (Map.Entry<String, Part> part : type.parts().entrySet()) {
                 String oneof = oneofOf(part.getValue());
-                if (unknown != null && !oneof.isEmpty() && !present.contains(oneof)) {
-                    lose(unknown);
+                if (possibleCase != null && !oneof.isEmpty() && !present.contains(oneof)) {
+                    lose(possibleCase);
                 } else if (part.getValue().role() == Role.REQUIRED && !present.contains(part.getKey())) {
                     lose("a value without " + label(named, part.getKey()));
                 }

@@ -8,6 +8,12 @@ import java.util.Optional;
 final class Descriptions {
     private Descriptions() {}
 
+    /** The codec for the checked commands in one node's log. It may depend on {@link Described#setActive}. */
+    @SuppressWarnings("unchecked") // the copy has the same type of messages
+    static <C> Codec<C> forCheckedCommands(Codec<C> codec) {
+        return codec instanceof ProtobufCodec<?> protobuf ? (Codec<C>) protobuf.forCheckedCommands() : codec;
+    }
+
     /** Computes the schema of a JSON or protobuf codec; empty for other codecs, or if the schema cannot be derived. */
     static Optional<Described> of(Codec<?> codec) {
         if (codec instanceof JsonCodec<?> json) {

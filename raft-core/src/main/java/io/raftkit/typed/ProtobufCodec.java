@@ -12,12 +12,15 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import com.google.protobuf.WireFormat;
 import io.raftkit.model.Bytes;
+import io.raftkit.shapes.ApplyScope;
 import io.raftkit.shapes.Described;
+import io.raftkit.typed.json.CommandScope;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Protobuf messages in their binary format.
@@ -31,9 +34,13 @@ import java.util.Objects;
  * them. A field whose number is {@code reserved} counts as removed, and is dropped. Extensions count as unknown.
  * Messages nest at most 100 deep.
  *
- * <p>Any other unknown field is dropped only if an earlier version of the application has checked the command. A
- * message with a {@code oneof} that is not set is refused if it has an unknown or reserved field, which may be a
- * removed kind of command. An unknown enum value is always refused.
+ * <p>Any other unknown field is dropped only from a command that an earlier version of the application has checked, and
+ * from results, answers and events. There, as in protobuf itself, a new case of a {@code oneof} reads as not set. An
+ * unknown enum value is always refused.
+ *
+ * <p>A removed kind of command must not be applied as an empty command. So a command or query is refused if one of its
+ * messages has both a {@code oneof} that is not set, and an unknown or reserved field. A checked command in the log is
+ * exempt if the schema that the cluster has recorded for it shows that the field was outside any {@code oneof}.
  *
  * <p>The schema identifies fields by number, so you can rename anything, and widen {@code int32}, {@code uint32} and
  * {@code sint32} to 64 bits. A node refuses to start if a field has an incompatible type or another number, or if two
@@ -49,17 +56,25 @@ public final class ProtobufCodec<T extends Message> implements Codec<T> {
     private final Parser<T> parser;
     private final Map<GenericDescriptor, Integer> versions;
 
-    private ProtobufCodec(Descriptor type, Parser<T> parser, Map<GenericDescriptor, Integer> versions) {
+    /** Knows the recorded schema in the copy from {@link #forCheckedCommands}; otherwise null. */
+    private final @Nullable DescribedProtobuf described;
+
+    private ProtobufCodec(
+            Descriptor type,
+            Parser<T> parser,
+            Map<GenericDescriptor, Integer> versions,
+            @Nullable DescribedProtobuf described) {
         this.type = type;
         this.parser = parser;
         this.versions = versions;
+        this.described = described;
     }
 
     /** A codec for messages of the same type as {@code prototype}, usually {@code Command.getDefaultInstance()}. */
     @SuppressWarnings("unchecked") // the parser of a message creates its class
     public static <T extends Message> ProtobufCodec<T> of(T prototype) {
         return new ProtobufCodec<>(
-                prototype.getDescriptorForType(), (Parser<T>) prototype.getParserForType(), Map.of());
+                prototype.getDescriptorForType(), (Parser<T>) prototype.getParserForType(), Map.of(), null);
     }
 
     /**
@@ -82,11 +97,16 @@ public final class ProtobufCodec<T extends Message> implements Codec<T> {
         }
         Map<GenericDescriptor, Integer> extended = new HashMap<>(versions);
         extended.put(addition, version);
-        return new ProtobufCodec<>(type, parser, Map.copyOf(extended));
+        return new ProtobufCodec<>(type, parser, Map.copyOf(extended), null);
+    }
+
+    /** A copy for the committed commands of one node, which consults the {@link Described#setActive active schema}. */
+    ProtobufCodec<T> forCheckedCommands() {
+        return new ProtobufCodec<>(type, parser, versions, new DescribedProtobuf(type));
     }
 
     Described describe() {
-        return new DescribedProtobuf(type);
+        return described != null ? described : new DescribedProtobuf(type);
     }
 
     @Override
@@ -170,7 +190,7 @@ public final class ProtobufCodec<T extends Message> implements Codec<T> {
                 FieldDescriptor field = message.findFieldByNumber(number);
                 if (field == null) {
                     skipRemoved(message, tag);
-                    removed = number;
+                    removed = mayBeCaseOfCommand(message, number) ? number : removed;
                 } else {
                     note(field);
                     field(field, tag, depth);
@@ -181,10 +201,17 @@ public final class ProtobufCodec<T extends Message> implements Codec<T> {
                 }
             }
             if (removed != 0 && chosen.cardinality() < message.getRealOneofs().size()) {
-                // The skipped field may be a removed command type, which must not be applied as an empty command.
-                throw new IOException(
-                        message.getName() + " has no field " + removed + ", which may be the missing case of a oneof");
+                throw new IOException(message.getName() + " has no field " + removed + ", which may be the missing"
+                        + " case of a oneof. If the field is still in use, declare it as deprecated instead of"
+                        + " removing it");
             }
+        }
+
+        /** Whether dropping the field could turn a removed kind of command into an empty command. */
+        private boolean mayBeCaseOfCommand(Descriptor message, int number) {
+            // A state machine on bytes decodes its commands inside apply, without a CommandScope.
+            boolean isResult = ignoresUnknown && !CommandScope.isEntered() && !ApplyScope.isEntered();
+            return !isResult && (described == null || !described.wasOutsideOneofs(message, number));
         }
 
         private static boolean isEnd(int tag) {

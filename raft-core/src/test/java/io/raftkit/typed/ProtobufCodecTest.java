@@ -15,6 +15,7 @@ import com.google.protobuf.TextFormat;
 import com.google.protobuf.Type;
 import com.google.protobuf.Value;
 import io.raftkit.model.Bytes;
+import io.raftkit.shapes.ApplyScope;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.Random;
@@ -80,9 +81,19 @@ class ProtobufCodecTest {
     }
 
     @Test
+    void resultWithAnUnsetOneofMayGainAField() {
+        assertThat(new Protocol<>(Codec.TEXT, Codec.TEXT, values).result(Answers.done(hex("7801"))))
+                .isEqualTo(Value.getDefaultInstance());
+        assertThat(values.decodeEarlier(hex("7801"))).isEqualTo(Value.getDefaultInstance());
+    }
+
+    @Test
     void unknownKindsOfCommandsAndEnumValuesAreAlwaysRefused() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> values.decodeEarlier(hex("7801")))
+                .isThrownBy(() -> Flavour.earlierCommand(values, hex("7801")))
+                .withMessageContaining("oneof");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> ApplyScope.run(() -> values.decodeEarlier(hex("7801"))))
                 .withMessageContaining("oneof");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> types.decodeEarlier(hex("3063")))
@@ -95,13 +106,13 @@ class ProtobufCodecTest {
     @Test
     void reservedFieldsAreDroppedAndPackedEnumsAreChecked() throws IOException, DescriptorValidationException {
         FileDescriptorProto file = TextFormat.parse("""
-                name: "paint.proto" syntax: "proto3"
-                enum_type { name: "Colour" value { name: "RED" number: 0 } }
-                message_type {
-                  name: "Paint" reserved_range { start: 2 end: 3 }
-                  field { name: "colours" number: 1 label: LABEL_REPEATED type: TYPE_ENUM type_name: "Colour" }
-                }
-                """, FileDescriptorProto.class);
+            name: "paint.proto" syntax: "proto3"
+            enum_type { name: "Colour" value { name: "RED" number: 0 } }
+            message_type {
+              name: "Paint" reserved_range { start: 2 end: 3 }
+              field { name: "colours" number: 1 label: LABEL_REPEATED type: TYPE_ENUM type_name: "Colour" }
+            }
+            """, FileDescriptorProto.class);
         Codec<DynamicMessage> codec = ProtobufCodec.of(DynamicMessage.getDefaultInstance(
                 FileDescriptor.buildFrom(file, new FileDescriptor[0]).findMessageTypeByName("Paint")));
 

@@ -29,7 +29,7 @@ class ProtobufShapeTest {
     private static final String NEXT = "field { name: 'next' number: 2 type_name: 'Pay' }";
     private static final String ONEOF = (AMOUNT + NEXT).replace("}", "oneof_index: 0 }") + "oneof_decl { name: 'a' }";
 
-    private static Codec<DynamicMessage> codec(String fields) {
+    static Codec<DynamicMessage> codec(String fields) {
         String file = "name: 'pay' syntax: 'proto3' enum_type { name: 'Colour' value { name: 'RED' number: 0 } }"
                 + " message_type { name: 'Pay' " + fields + " }";
         try {
@@ -95,7 +95,7 @@ class ProtobufShapeTest {
                 assertThat(loss)
                         .as("%s at %s", fields, digits)
                         .isEqualTo(
-                                catchThrowable(() -> codec.decodeEarlier(hex(digits))) != null
+                                catchThrowable(() -> Flavour.earlierCommand(codec, hex(digits))) != null
                                         ? LOST_VALUE
                                         : catchThrowable(() -> codec.decode(hex(digits))) != null
                                                 ? LOST_FIELD

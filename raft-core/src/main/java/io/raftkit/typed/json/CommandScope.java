@@ -46,7 +46,7 @@ public final class CommandScope {
         return ENTERED.get() == Purpose.CHECK;
     }
 
-    static boolean isEntered() {
+    public static boolean isEntered() {
         return ENTERED.get() != null;
     }
 }
