@@ -226,6 +226,17 @@ public final class LocalSchemas {
         }
     }
 
+    /** Passes the command schemas that are active at the next entries to the codecs. Null changes nothing. */
+    public void setActive(@Nullable Declaration inForce) {
+        if (inForce != null) {
+            for (Layer layer : layers) {
+                layer.types()
+                        .commandType()
+                        .ifPresent(type -> type.setActive(layer.in(inForce).commands()));
+            }
+        }
+    }
+
     /** The most serious loss of data if an application with the schemas of {@code reader} decodes the command. */
     public Optional<Change> lossAt(Bytes command, Declaration reader) {
         return CommandProbe.arrivals(machine, command).stream()

@@ -80,6 +80,7 @@ public final class Rollout {
     /** Begins with the declarations and the configuration at the end of the log. */
     public void start(Declarations last, Configuration latest) {
         learn(last);
+        schemas.setActive(last.inForce()); // for a checkpoint, and for commands before the first declaration
         isNewMember = !latest.isOf(settings.self(), incarnation)
                 || (last.inForce() != null && !last.members().containsKey(settings.self()));
     }
