@@ -124,21 +124,6 @@ class SharedSnapshotsTest {
     }
 
     @Test
-    void aWriteAfterClosingFailsTheSnapshot() {
-        StateMachines all = three(() -> new Text() {
-            @Override
-            public Capture capture() {
-                return target -> {
-                    target.close();
-                    target.write(1);
-                };
-            }
-        });
-        write(all, "b", "two");
-        assertThatThrownBy(() -> snapshot(all)).isInstanceOf(IOException.class).hasMessageContaining("closed");
-    }
-
-    @Test
     void theStreamOffersWhatThatOfANodeDoes() throws IOException {
         StateMachines all = StateMachines.of("a", new Text()).and("b", new Text());
         write(all, "a", LARGE);

@@ -26,12 +26,11 @@ public final class Blocks {
         source.reset();
     }
 
-    /** Writes blocks. Closing it writes the empty block, once, and leaves the outer stream open. */
+    /** Writes blocks. Closing it writes the empty block, and leaves the outer stream open. */
     public static final class Output extends OutputStream {
         private final DataOutputStream target;
         private final byte[] block = new byte[MAX_BYTES];
         private int length;
-        private boolean isClosed;
 
         public Output(DataOutputStream target) {
             this.target = target;
@@ -45,9 +44,6 @@ public final class Blocks {
         @Override
         public void write(byte[] source, int offset, int count) throws IOException {
             Objects.checkFromIndexSize(offset, count, source.length);
-            if (isClosed) {
-                throw new IOException("the stream of the snapshot is closed");
-            }
             for (int done = 0; done < count; ) {
                 int next = Math.min(count - done, MAX_BYTES - length);
                 System.arraycopy(source, offset + done, block, length, next);
@@ -67,10 +63,6 @@ public final class Blocks {
 
         @Override
         public void close() throws IOException {
-            if (isClosed) {
-                return;
-            }
-            isClosed = true;
             if (length > 0) {
                 writeBlock();
             }

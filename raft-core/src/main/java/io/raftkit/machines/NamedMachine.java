@@ -6,6 +6,7 @@ import io.raftkit.model.Risk;
 import io.raftkit.model.TimedCommand;
 import io.raftkit.phrases.Log;
 import io.raftkit.shapes.SnapshotScope;
+import io.raftkit.shapes.StrictStreams;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
@@ -157,7 +158,7 @@ public final class NamedMachine implements RiskSource {
     private @Nullable Bytes captureInitial() {
         ByteArrayOutputStream state = new ByteArrayOutputStream();
         try (Capture capture = machine.capture()) {
-            capture.writeTo(new OutputStream() {
+            StrictStreams.write(capture, new OutputStream() {
                 @Override
                 public void write(int value) throws IOException {
                     write(new byte[] {(byte) value}, 0, 1);

@@ -37,7 +37,7 @@ public record SnapshotScope(int versionInForce, int ownVersion, Map<Described, B
             @Override
             public void writeTo(OutputStream target) throws IOException {
                 run(() -> {
-                    state.writeTo(target);
+                    StrictStreams.write(state, target);
                     return target;
                 });
             }
@@ -52,7 +52,7 @@ public record SnapshotScope(int versionInForce, int ownVersion, Map<Described, B
     /** Restores a state in this scope. */
     public void restore(StateMachine machine, InputStream source) throws IOException {
         run(() -> ApplyScope.run(() -> {
-            machine.restore(source);
+            StrictStreams.restore(machine, source);
             return source;
         }));
     }

@@ -118,7 +118,8 @@ public interface StateMachine extends TimerSource<Bytes> {
      * Replaces the state by one written by {@link Capture#writeTo}.
      *
      * <p>Drop all references to the old state before you read the new one. Otherwise a follower that receives a
-     * snapshot needs enough heap for both. If this method throws, the node does not use the partial state.
+     * snapshot needs enough heap for both. If this method throws, the node does not use the partial state. An
+     * exception of {@code source} fails the restore even if this method hides it, as {@code Scanner} does.
      */
     void restore(InputStream source) throws IOException;
 
@@ -245,7 +246,10 @@ public interface StateMachine extends TimerSource<Bytes> {
 
     /** An immutable copy or view of the state. */
     interface Capture extends AutoCloseable {
-        /** Writes the state. Called once, on another thread and concurrently with {@link StateMachine#apply}. */
+        /**
+         * Writes the state. Called once, on another thread and concurrently with {@link StateMachine#apply}. An
+         * exception of {@code target} fails the snapshot even if this method hides it, as {@code PrintWriter} does.
+         */
         void writeTo(OutputStream target) throws IOException;
 
         /** Releases the capture. */

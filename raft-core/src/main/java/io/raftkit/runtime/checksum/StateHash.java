@@ -2,6 +2,7 @@ package io.raftkit.runtime.checksum;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.shapes.DescribedState;
+import io.raftkit.shapes.StrictStreams;
 import io.raftkit.spi.StateMachine.Capture;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -129,7 +130,7 @@ public record StateHash(long index, long strict, StateDigest unordered, long jso
                 }
             };
             try (OutputStream target = new BufferedOutputStream(throttled, BYTES_BETWEEN_PAUSES)) {
-                capture.writeTo(target);
+                StrictStreams.write(capture, target);
             }
             copying.forEach(total -> total.digest = copy(digest));
             return shorten(digest);

@@ -11,6 +11,7 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
 import io.raftkit.runtime.state.ApplicationState;
+import io.raftkit.shapes.StrictStreams;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.StateMachine;
@@ -45,7 +46,7 @@ public final class ImportedState {
                 SnapshotStore.Writer writer =
                         store.begin(new SnapshotMetadata(POSITION, POSITION.index(), configuration, timestamp))) {
             try (OutputStream target = writer.output()) {
-                capture.writeTo(target);
+                StrictStreams.write(capture, target);
             }
             return writer.commit();
         }
