@@ -22,6 +22,7 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftKitVersion;
 import io.raftkit.model.Risk;
 import io.raftkit.phrases.Log;
+import io.raftkit.runtime.Entrance;
 import io.raftkit.spi.RiskSource;
 import java.util.Collection;
 import java.util.HashMap;
@@ -58,6 +59,7 @@ public final class RaftHost implements AutoCloseable {
 
     static {
         LocalHost.findWith(host -> ((RaftHost) host).steps);
+        Entrance.findWith(RaftHost.class, host -> host.entrance);
     }
 
     private final HostSettings settings;
@@ -69,6 +71,7 @@ public final class RaftHost implements AutoCloseable {
     private final MissingReplicas missing;
     private final StoredClusters clusters;
     private final HostSteps steps;
+    private final Entrance entrance;
     private final List<RiskSource> riskSources = new CopyOnWriteArrayList<>();
 
     RaftHost(HostSettings settings, HostPorts ports, @Nullable Consumer<GroupBuilder> setup) {
@@ -76,6 +79,9 @@ public final class RaftHost implements AutoCloseable {
         this.settings = settings;
         this.setup = setup;
         this.replicas = new Replicas(settings, ports);
+        this.entrance = new Entrance(
+                ports.transport(),
+                () -> replicas.running().stream().map(Replica::node).toList());
         LogBound logBound = new LogBound(settings, ports.log(), replicas);
         this.nodes = new HostedNodes(logBound::check, logBound::measured);
         this.placement = new Placement(settings, replicas, this::arriving, ports.directory(), nodes::isDiskFull);
