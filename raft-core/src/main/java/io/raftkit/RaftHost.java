@@ -111,7 +111,12 @@ public final class RaftHost implements AutoCloseable {
             replicas.open(nodes);
             nodes.found(replicas.stored());
             if (setup != null) {
-                startStored();
+                Set<GroupId> stored = replicas.shared().watch().whileStarting(this::startStored);
+                LOG.info(
+                        "{} has started {} of {} stored groups",
+                        settings,
+                        replicas.running().size(),
+                        stored.size());
             }
             placement.start();
         } catch (RuntimeException | Error e) {
@@ -125,8 +130,8 @@ public final class RaftHost implements AutoCloseable {
         return this;
     }
 
-    /** Starts the stored groups. If one group fails to start, the others still start. */
-    private void startStored() {
+    /** Starts the stored groups, and returns them. If one group fails to start, the others still start. */
+    private Set<GroupId> startStored() {
         Set<GroupId> stored = replicas.stored();
         for (GroupId group : stored) {
             try {
@@ -143,11 +148,7 @@ public final class RaftHost implements AutoCloseable {
                 clusters.read(group);
             }
         }
-        LOG.info(
-                "{} has started {} of {} stored groups",
-                settings,
-                replicas.running().size(),
-                stored.size());
+        return stored;
     }
 
     private GroupPlan arriving(GroupId group) {

@@ -48,12 +48,14 @@ final class HostMessages {
                             .setSentAt(beat.sentAt())
                             .setEcho(beat.echo())
                             .setSlowdown(beat.slowdown())
+                            .setStarting(beat.isStarting())
                             .build());
         }
         throw new IllegalStateException("no encoding for " + message.getClass());
     }
 
     static HostMessage.Beat decode(BeatV1 beat) {
-        return new HostMessage.Beat(beat.getStart(), beat.getSentAt(), beat.getEcho(), beat.getSlowdown());
+        return new HostMessage.Beat(
+                beat.getStart(), beat.getSentAt(), beat.getEcho(), beat.getSlowdown(), beat.getStarting());
     }
 }

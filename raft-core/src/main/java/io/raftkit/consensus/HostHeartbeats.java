@@ -13,6 +13,11 @@ public interface HostHeartbeats {
     /** Nanoseconds from the last heartbeat of the peer's host until {@code now}; {@link Long#MAX_VALUE} without one. */
     long silence(NodeId peer, long now);
 
+    /** As {@link #silence}, but for the last heartbeat that the peer's host has sent while it started its replicas. */
+    default long sinceStarting(NodeId peer, long now) {
+        return Long.MAX_VALUE;
+    }
+
     /** The round-trip time to the peer's host in nanoseconds, as of its last heartbeat; 0 if unknown. */
     default long roundTrip(NodeId peer) {
         return 0;

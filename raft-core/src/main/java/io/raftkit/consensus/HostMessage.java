@@ -75,6 +75,7 @@ public sealed interface HostMessage extends Message {
      * @param echo the {@code sentAt} of the receiver's last heartbeat, plus the time since that arrived; 0 if none has
      *     arrived for an election timeout. The receiver subtracts it from its clock, and gets the time of a round trip
      * @param slowdown the factor by which the sender has lengthened its heartbeat intervals
+     * @param isStarting whether the sender is still starting replicas that it has stored
      */
-    record Beat(long start, long sentAt, long echo, int slowdown) implements HostMessage {}
+    record Beat(long start, long sentAt, long echo, int slowdown, boolean isStarting) implements HostMessage {}
 }

@@ -88,6 +88,11 @@ final class Quiescence {
         return beats.silence(peer, server.now()) < server.electionTimeout();
     }
 
+    /** The later of {@code time} and the last heartbeat that the peer's host has sent while it started its replicas. */
+    long startingUntil(NodeId peer, long time) {
+        return server.now() - Math.min(beats.sinceStarting(peer, server.now()), server.now() - time);
+    }
+
     /** The last contact with a quiet peer: its last message, or a later heartbeat of its host. */
     long lastContact(NodeId peer, long lastMessage) {
         long silence = Math.max(0, beats.silence(peer, server.now()));

@@ -31,8 +31,8 @@ final class RollCall {
     private static final int TIMEOUTS_TO_WIN = 5;
 
     /**
-     * A host starts its groups one after another, so its heartbeats can arrive long before a replica runs. One heartbeat
-     * is enough, because a host that is busy with its start sends them irregularly.
+     * A host starts its groups one after another, so its heartbeats can arrive long before a replica runs. This wait
+     * begins anew with each that says so. It is long, because a host that is busy with its start sends them irregularly.
      */
     private static final int TIMEOUTS_ON_LIVE_HOST = 10;
 
@@ -123,7 +123,8 @@ final class RollCall {
         long usual = (long)
                 ((server.quiescence.isOnHost(voter) ? TIMEOUTS_ON_LIVE_HOST : timeouts) * server.electionTimeout());
         long untilLost = server.settings.memberPolicy().replaceAfter().toNanos();
-        return newsAt + (hasDroppedWrite ? Math.max(usual, untilLost) : usual);
+        long forStart = request == null ? server.quiescence.startingUntil(voter, newsAt) - newsAt : 0;
+        return newsAt + Math.max(usual, hasDroppedWrite ? untilLost : Math.min(forStart + usual, untilLost));
     }
 
     /** When the wait ends for the best request, so that {@link #takeBestRequest} is due. */

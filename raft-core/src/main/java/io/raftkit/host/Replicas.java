@@ -191,7 +191,9 @@ public final class Replicas implements AutoCloseable {
             check.run();
             running(group).ifPresent(this::refuseSecondStart);
             Optional<Incarnation> existing = incarnation(group);
-            return existing.isPresent() ? run(plan, existing.get(), isRequested, false) : createAndRun(plan);
+            return existing.isPresent()
+                    ? shared.watch().whileStarting(() -> run(plan, existing.get(), isRequested, false))
+                    : createAndRun(plan);
         } finally {
             release(group);
         }

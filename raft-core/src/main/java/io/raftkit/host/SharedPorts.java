@@ -63,6 +63,10 @@ public final class SharedPorts implements AutoCloseable, RiskSource {
         return transport;
     }
 
+    public HostWatch watch() {
+        return watch;
+    }
+
     /** The event loops for work that belongs to no group. */
     public EventLoops ownLoops() {
         return own;

@@ -17,6 +17,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +59,9 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
     /** Sorted by group name, so that all hosts wake their groups in the same order. */
     private final Map<String, Replica> replicas = new ConcurrentSkipListMap<>();
 
+    /** The number of running calls of {@link #whileStarting}. */
+    private final AtomicInteger starts = new AtomicInteger();
+
     private volatile long nextRoundAt;
     private volatile boolean isClosed;
 
@@ -72,6 +77,9 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
         volatile long roundTrip;
 
         volatile int slowdown;
+
+        /** When the last heartbeat arrived that the peer has sent while it started its replicas. */
+        volatile OptionalLong startingAt = OptionalLong.empty();
 
         /** Whether the peer's last heartbeat showed that it receives the heartbeats of this host. */
         volatile boolean isReached;
@@ -122,6 +130,16 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
         raft.execute(() -> round(raft.nanoTime()));
     }
 
+    /** Runs work that starts stored replicas. Meanwhile, the restarted voters on other hosts wait for them (ADR 0069). */
+    public <T> T whileStarting(Supplier<T> work) {
+        starts.incrementAndGet();
+        try {
+            return work.get();
+        } finally {
+            starts.decrementAndGet();
+        }
+    }
+
     /**
      * Creates the {@link GroupWatch} that a group's node uses from its start until it stops.
      *
@@ -141,6 +159,9 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
             peer.roundTrip = theirs.echo() > 0 ? now - origin - theirs.echo() : 0; // may be < 0 after a restart
             peer.isReached = theirs.echo() > 0;
             peer.slowdown = theirs.slowdown();
+            if (theirs.isStarting()) {
+                peer.startingAt = OptionalLong.of(now);
+            }
             peer.beatAt = now;
             peer.isDisconnected = false;
         }
@@ -182,8 +203,8 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
 
     private HostMessage beat(NodeId to, long now) {
         Peer peer = peers.get(to);
-        return new HostMessage.Beat(
-                start, now - origin, peer == null || peer.isSilent ? 0 : now + peer.offset, scaler.heartbeatFactor());
+        long echo = peer == null || peer.isSilent ? 0 : now + peer.offset;
+        return new HostMessage.Beat(start, now - origin, echo, scaler.heartbeatFactor(), starts.get() > 0);
     }
 
     /**
@@ -293,6 +314,12 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
         public long silence(NodeId host, long now) {
             Peer peer = peers.get(host);
             return peer == null ? Long.MAX_VALUE : now - peer.beatAt;
+        }
+
+        @Override
+        public long sinceStarting(NodeId host, long now) {
+            Peer peer = peers.get(host);
+            return peer == null || peer.startingAt.isEmpty() ? Long.MAX_VALUE : now - peer.startingAt.getAsLong();
         }
 
         @Override

@@ -187,7 +187,7 @@ class QuietGroupsTest {
     @Test
     void aNewStartNumberWakesTheGroupsOfAHostThatNeverFellSilent() {
         for (String id : followers) {
-            cluster.deliver(leader, id, new HostMessage.Beat(42, 1, 0, 1));
+            cluster.deliver(leader, id, new HostMessage.Beat(42, 1, 0, 1, false));
         }
         cluster.isLost = each -> each.from().equals(leader);
         assertThat(millisUntilFollowersLead()).isLessThan(500);

@@ -26,6 +26,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -50,6 +51,9 @@ class LostTailTest {
     private final SplittableRandom random = new SplittableRandom(1);
     private final Map<String, Server> servers = new TreeMap<>();
     private Kind kind = Kind.NODES;
+
+    /** Runs while a host starts, when its group "accounts" already runs. */
+    private Runnable beforeOrders = () -> {};
 
     @AfterEach
     void stopAll() {
@@ -109,6 +113,18 @@ class LostTailTest {
         }
     }
 
+    @Test
+    void anOldDiskWaitsAsLongAsTheIntactHostIsStartingItsGroups() throws IOException {
+        loseWrite(Kind.HOSTS);
+        copy("n2-old", "n2");
+        start("n2", "n3");
+
+        beforeOrders = () -> time.pass(Duration.ofMinutes(1));
+        start("n1");
+
+        assertThat(read()).isEqualTo("needle");
+    }
+
     private void loseWrite(Kind of) throws IOException {
         kind = of;
         start("n1", "n2", "n3");
@@ -163,11 +179,18 @@ class LostTailTest {
                 .transport(time.network.transport(NodeId.of(id)))
                 .loops(time.loop)
                 .random(random.split())
-                .groups(group -> group.stateMachine(new Text()))
+                .groups(group -> {
+                    if (group.id().value().equals("orders")) {
+                        beforeOrders.run();
+                    }
+                    group.stateMachine(new Text());
+                })
                 .start();
-        RaftNode node = host.node(GroupId.of("orders"))
-                .orElseGet(() -> host.group("orders").members(MEMBERS).start());
-        return new Server(node, host::close);
+        List<RaftNode> nodes = Stream.of("orders", "accounts")
+                .map(name -> host.node(GroupId.of(name))
+                        .orElseGet(() -> host.group(name).members(MEMBERS).start()))
+                .toList();
+        return new Server(nodes.get(0), host::close);
     }
 
     /** Disconnects the servers first, so that none hands over its leadership. */
