@@ -79,7 +79,7 @@ final class SampleMessages {
                 new HostMessage.MoveResponse(3, 4, new Incarnation(new UUID(5, 6)), 7, "refused"),
                 new HostMessage.Placing(Bytes.utf8("report")),
                 new HostMessage.ClientPort("host1:7100"),
-                new HostMessage.Beat(-7, 5, 3, 2, true),
+                new HostMessage.Beat(-7, 5, 3, 2, false),
                 new QuietMessage.Mark(5, 9, new LogId(5, 12)),
                 new QuietMessage.Acknowledgement(5, 9, new Incarnation(new UUID(3, 4)), new Levels(2, 6)),
                 new QuietMessage.Wake(),
