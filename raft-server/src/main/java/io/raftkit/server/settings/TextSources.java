@@ -5,6 +5,7 @@ import io.raftkit.phrases.Log;
 import io.raftkit.server.setup.Spelling;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -12,12 +13,15 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Reads settings by name, from properties, the environment and flags. */
 public final class TextSources {
     private static final Log LOG = Log.of(TextSources.class);
     private static final String PROPERTIES = "raftkit.";
     private static final String VARIABLES = "RAFTKIT_";
+    private static final Pattern PREFIXED = Pattern.compile("(?i)raftkit[-_.](.*)");
 
     /** Variables of the {@code raftkit} tool, often set in the shell that also starts a server, which ignores them. */
     private static final List<String> OF_COMMAND_LINE = List.of("RAFTKIT_SERVER", "RAFTKIT_WITHOUT");
@@ -85,36 +89,66 @@ public final class TextSources {
     }
 
     public static void readProperties(GivenSettings given, Properties properties) {
-        Map<String, String> all = new TreeMap<>();
+        Map<String, String> all = new TreeMap<>(documentedLast(PROPERTIES));
         properties.stringPropertyNames().forEach(name -> all.put(name, properties.getProperty(name)));
         properties.forEach((name, value) -> all.put(name.toString(), value.toString())); // non-string values too
+        List<String> unknown = new ArrayList<>();
         all.forEach((key, value) -> {
             String name = ByteOrderMarks.removedFrom(key); // Properties.load leaves one in the first key
+            if (name.contains("\0") && key(name.replace("\0", "")).contains("raftkit")) {
+                throw new IllegalArgumentException("the properties come from a file in UTF-16, which was read in"
+                        + " another encoding: save it as UTF-8, or load it through a Reader for UTF-16");
+            }
             if (name.startsWith(PROPERTIES)) {
                 apply(given, find(name.substring(PROPERTIES.length()), name), name, value);
                 noteSource(given, Spelling.PROPERTIES);
+            } else if (readIfKnown(given, name, value, unknown)) {
+                noteSource(given, Spelling.PROPERTIES);
             }
         });
+        warnOfUnknown("properties", unknown);
     }
 
     /** Reads the {@code RAFTKIT_} variables as settings. An empty variable counts as not set, as in a shell. */
     public static void readEnvironment(GivenSettings given, Map<String, String> variables) {
         List<String> unknown = new ArrayList<>();
-        new TreeMap<>(variables).forEach((name, value) -> {
-            if (name.startsWith(VARIABLES) && !value.isEmpty() && !OF_COMMAND_LINE.contains(name)) {
-                String bare = name.substring(VARIABLES.length());
-                RemovedSettings.refuse(bare, name);
-                Setting<?> setting = ALL.get(key(bare));
-                if (setting == null) {
-                    unknown.add(name);
-                } else {
-                    apply(given, setting, name, value);
-                    noteSource(given, Spelling.VARIABLES);
-                }
+        Map<String, String> all = new TreeMap<>(documentedLast(VARIABLES));
+        all.putAll(variables);
+        all.forEach((name, value) -> {
+            if (readIfKnown(given, name, value, unknown)) {
+                noteSource(given, Spelling.VARIABLES);
             }
         });
-        if (!unknown.isEmpty()) {
-            LOG.warn("ignoring environment variables that are not server settings: {}", unknown);
+        warnOfUnknown("environment variables", unknown);
+    }
+
+    /**
+     * Reads a setting whose name has the prefix in any spelling, and returns whether it did. Other programs may use
+     * such names too, so an unknown name is only added to {@code unknown}.
+     */
+    private static boolean readIfKnown(GivenSettings given, String name, String value, List<String> unknown) {
+        Matcher prefixed = PREFIXED.matcher(name);
+        if (!prefixed.matches() || value.isEmpty() || OF_COMMAND_LINE.contains(name)) {
+            return false;
+        }
+        RemovedSettings.refuse(prefixed.group(1), name);
+        Setting<?> setting = ALL.get(key(prefixed.group(1)));
+        if (setting == null) {
+            unknown.add(name);
+        } else {
+            apply(given, setting, name, value);
+        }
+        return setting != null;
+    }
+
+    /** A later name overrides an earlier one, so the documented spelling wins. */
+    private static Comparator<String> documentedLast(String prefix) {
+        return Comparator.comparing((String name) -> name.startsWith(prefix)).thenComparing(Comparator.naturalOrder());
+    }
+
+    private static void warnOfUnknown(String kind, List<String> names) {
+        if (!names.isEmpty()) {
+            LOG.warn("ignoring {} that are not server settings: {}", kind, names);
         }
     }
 

@@ -23,6 +23,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Finds certificates and keys in PEM text (RFC 7468). The JDK parses them. */
 public final class Pem {
@@ -62,9 +63,16 @@ public final class Pem {
     /** All certificates in {@code content}, at least one. {@code file} names it in messages. */
     public static List<X509Certificate> certificates(String file, byte[] content) throws CertificateException {
         String text = new String(content, StandardCharsets.ISO_8859_1);
+        if (text.contains("-\0B\0E\0G\0I\0N\0")) {
+            throw new CertificateException(file + " file has text in UTF-16: save it as ASCII or UTF-8");
+        }
         if (text.contains("-----BEGIN ")) { // else it may be DER, which must stay as it is
+            // The JDK skips a certificate whose first line is indented.
             text = OF_KEY.matcher(ByteOrderMarks.removedFrom(text))
                     .replaceAll("")
+                    .lines()
+                    .map(String::strip)
+                    .collect(Collectors.joining("\n"))
                     .strip();
         }
         List<X509Certificate> found = new ArrayList<>();

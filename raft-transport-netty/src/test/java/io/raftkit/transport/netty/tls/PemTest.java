@@ -1,0 +1,41 @@
+package io.raftkit.transport.netty.tls;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.security.cert.CertificateException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Bundles of authorities as people paste and concatenate them. */
+class PemTest {
+    private static final String FIRST = new TestCertificates("first").pem();
+    private static final String SECOND = new TestCertificates("second").pem();
+
+    private static List<String> subjects(String bundle) throws CertificateException {
+        return Pem.certificates("the trust", bundle.getBytes(ISO_8859_1)).stream()
+                .map(each -> each.getSubjectX500Principal().getName())
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"    $0", "\t$0", "$0  "})
+    void spaceAroundLinesHidesNoAuthority(String line) throws CertificateException {
+        assertThat(subjects((FIRST + SECOND).replaceAll(".+", line))).hasSize(2).isEqualTo(subjects(FIRST + SECOND));
+    }
+
+    @Test
+    void authorityThatIsCommentedOutIsNotTrusted() throws CertificateException {
+        assertThat(subjects(FIRST + SECOND.replaceAll(".+", "  # $0"))).isEqualTo(subjects(FIRST));
+    }
+
+    @Test
+    void authorityThatWasAppendedInUtf16IsRefusedWithTheCause() {
+        assertThatThrownBy(() -> subjects(FIRST + new String(SECOND.getBytes(UTF_16LE), ISO_8859_1)))
+                .hasMessageContaining("the trust file has text in UTF-16");
+    }
+}
