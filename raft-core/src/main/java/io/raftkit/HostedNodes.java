@@ -98,8 +98,14 @@ final class HostedNodes implements Replicas.Observer, SharedTransport.Listener, 
 
     /** See {@link RaftHost#incompatible}. */
     Set<GroupId> incompatible() {
-        return Collections.unmodifiableSet(new TreeSet<>(
-                storedAtStart.stream().filter(this::isIncompatible).toList()));
+        Set<GroupId> groups = new TreeSet<>(
+                storedAtStart.stream().filter(this::isIncompatible).toList());
+        nodes.forEach((group, node) -> {
+            if (node.stopsRollout()) {
+                groups.add(group);
+            }
+        });
+        return Collections.unmodifiableSet(groups);
     }
 
     private boolean isIncompatible(GroupId group) {

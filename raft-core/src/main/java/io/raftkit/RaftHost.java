@@ -263,6 +263,10 @@ public final class RaftHost implements AutoCloseable {
      * votes, or the check of the group's command and state types (its schema) failed at startup. Fail your readiness
      * probe unless this is empty, so that a rollback stops before those groups lose their majority. Replicas that were
      * created since the host's start do not count: a mistaken move or restore must not take a host out of service.
+     *
+     * <p>Also the groups in which this release has a new application version, and members without that version have
+     * {@linkplain RaftNode#isOutvoted outvoted} its replica, so that a rollout stops here. A rollback ends that, and so
+     * does the repair or removal of the replica.
      */
     public Set<GroupId> incompatible() {
         return nodes.incompatible();

@@ -132,6 +132,12 @@ public final class NodeMonitor {
         return started != null && lifecycle.isRunning() && started.healthCheck().isOutvoted();
     }
 
+    /** See {@code HealthCheck.stopsRollout}. */
+    public boolean stopsRollout() {
+        NodeComponent started = node.get();
+        return started != null && lifecycle.isRunning() && started.healthCheck().stopsRollout(started.status());
+    }
+
     /** See {@code RaftNode.toleratedFailures}. */
     public OptionalInt toleratedFailures() {
         return started().gauges().toleratedFailures(status(), health());

@@ -21,8 +21,9 @@ import java.util.stream.Collectors;
 
 /**
  * Answers the health probes of a host. One failed group does not fail a probe, because restarting the host or removing
- * it from a load balancer would hurt all other groups. A release that cannot run a group does fail readiness, because a
- * rolling update would stop every replica of that group. Probes need no token, so the answers contain no group names.
+ * it from a load balancer would hurt all other groups. A release that cannot run a group, or is outvoted in it, does
+ * fail readiness, because a rolling update would spread it to every replica of that group. Probes need no token, so
+ * the answers contain no group names.
  *
  * <ul>
  *   <li>{@code /health/live}: the parts that all groups share work;
@@ -114,8 +115,9 @@ public final class HostHealth {
         int incompatible = view.host().incompatible().size();
         if (incompatible > 0) {
             return unavailable("cannot run " + incompatible
-                    + " of its groups with this release: start the release that they use, and pause the "
-                    + "rollout. See GET /groups?trouble=true");
+                    + " of its groups with this release: start the release that they use, and pause the"
+                    + " rollout. If a replica is outvoted although this release is correct, rebuild it. See"
+                    + " GET /groups?trouble=true");
         }
         if (left > 0) {
             return unavailable("has started, and " + left + " of its groups have not caught up yet");

@@ -82,7 +82,10 @@ final class NodeAvailability extends ApplicationAvailabilityBean {
         }
         return switch (health.cause()) {
             case STOPPED, LOST_DATA, REMOVED, NOT_A_MEMBER -> false;
-            default -> hasBeenReady && health.withoutLeader().compareTo(LONGEST_ELECTION) < 0;
+            default ->
+                hasBeenReady
+                        && !server.node().isOutvoted()
+                        && health.withoutLeader().compareTo(LONGEST_ELECTION) < 0;
         };
     }
 }

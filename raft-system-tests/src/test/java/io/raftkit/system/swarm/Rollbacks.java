@@ -38,7 +38,7 @@ final class Rollbacks extends Feature {
                     .expect(
                             hasLostVoter
                                     ? reported.contains(name)
-                                    : !reported.contains(name) || node.failure().isPresent(),
+                                    : !reported.contains(name) || node.failure().isPresent() || node.isOutvoted(),
                             "Too Old Hosts Are Not Ready",
                             () -> host.id() + " is incompatible with " + reported + ", and has " + node.health());
         });
