@@ -6,9 +6,11 @@ import io.raftkit.spi.StateMachine;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -31,6 +33,9 @@ final class Application {
     }
 
     private final Map<NodeId, Integer> installed = new HashMap<>();
+
+    /** The machines whose release has its removed commands again, under a higher version that it holds back. */
+    final Set<NodeId> repairBuilds = new HashSet<>();
 
     Release<?, ?> first = Release.UNTYPED;
     Release<?, ?> second = Release.UNTYPED;
@@ -76,6 +81,11 @@ final class Application {
         return releaseOn(machine) - (logicOn(machine) == Logic.UNNUMBERED ? 1 : 0);
     }
 
+    /** The version that the machine declares. That of a repair build never becomes active. */
+    int declaredOn(NodeId machine) {
+        return versionOn(machine) + (repairBuilds.contains(machine) ? 1 : 0);
+    }
+
     int releaseOn(NodeId machine) {
         return installed.getOrDefault(machine, 1);
     }
@@ -95,10 +105,14 @@ final class Application {
 
     void install(NodeId machine, int release) {
         installed.put(machine, release);
+        repairBuilds.remove(machine);
     }
 
     StateMachine newMachine(NodeId machine, Ledger ledger, Path directory) {
         Release<?, ?> types = releaseOn(machine) == 2 ? typesOn(machine).reordered() : typesOn(machine);
+        if (repairBuilds.contains(machine)) {
+            types = first.withStateOf(types);
+        }
         return newMachine(types, ledger, directory);
     }
 

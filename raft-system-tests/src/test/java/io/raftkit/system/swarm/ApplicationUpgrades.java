@@ -72,7 +72,7 @@ final class ApplicationUpgrades extends Feature {
             return true;
         }
         boolean lacksCommand = application.second.codec().equals(Release.REMOVES_COMMAND.codec())
-                && VersionRepair.asksForRollback(failure);
+                && (VersionRepair.asksForRollback(failure) || VersionRepair.asksForRepairBuild(failure));
         if (lacksCommand && DivergenceRepair.cannotSaveState(replica)) {
             swarm.operator.versions.unsaved.add(replica);
         }

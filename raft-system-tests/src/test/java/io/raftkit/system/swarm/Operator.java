@@ -83,6 +83,7 @@ final class Operator {
     void watch() {
         swarm.later(swarm.timeout(), () -> {
             versions.forgetHealthyMembers();
+            versions.finishRepairs();
             swarm.world().groups().forEach(group -> swarm.replicas(group).forEach(this::examine));
             swarm.world().groups().forEach(differences::round);
             if (startsMachines && swarm.world() instanceof HostWorld hosts) {
@@ -187,6 +188,7 @@ final class Operator {
         return group.leader().isPresent()
                 && group.isSettled()
                 && !differences.isRepairing(group)
+                && swarm.application.repairBuilds.isEmpty()
                 && !members.isEmpty()
                 && members.size() == group.members().size()
                 && members.stream().allMatch(this::isHealthy)
@@ -447,6 +449,8 @@ final class Operator {
         String advice = String.valueOf(failure.getMessage());
         if (VersionRepair.asksForUpgrade(failure)) {
             versions.upgrade(replica.id());
+        } else if (VersionRepair.asksForRepairBuild(failure)) {
+            versions.installRepairBuild(replica);
         } else if (VersionRepair.asksForRollback(failure)) {
             if (replica.group.levels().application() < swarm.application.latest) {
                 versions.install(replica.id(), swarm.application.latest - 1);

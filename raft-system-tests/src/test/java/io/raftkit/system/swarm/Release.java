@@ -116,6 +116,10 @@ record Release<C extends Release.Command, S extends Release.State<S>>(
                 : this;
     }
 
+    <T extends State<T>> Release<C, T> withStateOf(Release<?, T> other) {
+        return new Release<>(codec, post, other.initial);
+    }
+
     Protocol<C, String, String> protocol() {
         return new Protocol<>(codec, Codec.TEXT, Codec.TEXT);
     }

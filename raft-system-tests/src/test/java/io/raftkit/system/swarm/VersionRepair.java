@@ -5,7 +5,10 @@ import io.raftkit.model.Member;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
+import io.raftkit.testkit.simulation.environment.Machine;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -24,6 +27,9 @@ final class VersionRepair {
     /** The members that have stopped at a removed command, because they could not save their disputed state. */
     final Set<Replica> unsaved = new HashSet<>();
 
+    /** The members that run a repair build, until they have a snapshot after the removed command. */
+    private final Set<Replica> replaying = new LinkedHashSet<>();
+
     VersionRepair(Swarm swarm) {
         this.swarm = swarm;
     }
@@ -33,10 +39,49 @@ final class VersionRepair {
         return String.valueOf(failure.getMessage()).contains("start it with the later version");
     }
 
-    /** Whether a node has stopped at a command that only version 1 reads. */
+    /** Whether a node has stopped at a command that only version 1 reads, and that version is still active. */
     static boolean asksForRollback(Throwable failure) {
         return Stream.of("a version that still reads it", "start the previous version")
                 .anyMatch(String.valueOf(failure.getMessage())::contains);
+    }
+
+    /** Whether a node has stopped at a command that the active version has removed. */
+    static boolean asksForRepairBuild(Throwable failure) {
+        return String.valueOf(failure.getMessage()).contains("add the command to this build again");
+    }
+
+    /** Installs a build that reads the removed command, unless a peer is ready to give a snapshot. */
+    void installRepairBuild(Replica replica) {
+        if (swarm.members(replica.group).stream()
+                .flatMap(member -> member.node().stream())
+                .noneMatch(node -> node.health().isReady())) {
+            swarm.world().note("the operator installs a build with the removed command on " + replica.id());
+            int active = replica.group.levels().application();
+            if (swarm.application.versionOn(replica.id()) < active) { // rolled back for another group
+                swarm.application.install(replica.id(), active);
+            }
+            swarm.application.repairBuilds.add(replica.id());
+            replaying.add(replica);
+            swarm.world().stop(replica.id());
+        }
+    }
+
+    /** Takes a snapshot with a repair build, and then returns to the release. Called in each round of the operator. */
+    void finishRepairs() {
+        replaying.removeIf(replica -> !replica.isMember() || !swarm.application.repairBuilds.contains(replica.id()));
+        for (Replica replica : List.copyOf(replaying)) {
+            replica.node().filter(node -> node.health().isReady()).ifPresent(node -> {
+                var unused =
+                        node.readIndex().thenCompose(index -> node.snapshot()).thenRun(() -> replaying.remove(replica));
+            });
+        }
+        for (Machine machine : swarm.world().machines().all()) {
+            if (replaying.stream().noneMatch(replica -> replica.id().equals(machine.id()))
+                    && swarm.application.repairBuilds.remove(machine.id())) {
+                swarm.world().note("the operator removes the build with the removed command from " + machine.id());
+                swarm.restart(machine);
+            }
+        }
     }
 
     /** Upgrades one more member, or confirms the version once all have it. */
