@@ -12,7 +12,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Tag("planted") // runs in a JVM of its own
 @Tag("full")
 class PlantedHostBugsTest {
-    private final PlantedBugs bugs = new PlantedBugs(PlantedBugs.HOSTS, HostSeedRunner.class, 7, 200);
+    private final PlantedBugs bugs = new PlantedBugs(PlantedBugs.HOSTS, HostSeedRunner.class, 8, 200);
 
     @TestFactory
     @Execution(ExecutionMode.CONCURRENT)

@@ -39,7 +39,9 @@ public enum FeatureKind {
     TIMESTAMPED_CAPTURES(TimestampedCaptures::new, 10),
     VARYING_RESULTS(VaryingResults::new, 12),
     RECOVERY(Recoveries::new, 5),
-    BACKUPS(BackupsAndRestores::new, 3);
+    BACKUPS(BackupsAndRestores::new, 3),
+    LOST_TAILS(LostTails::new, 2),
+    OLD_DISKS(OldDisks::new, 2);
 
     /**
      * Groups on hosts never ask to rejoin, have no log of their own to move or recover offline, and do not see the

@@ -40,6 +40,7 @@ final class LedgerOnDisk<C extends Release.Command> extends PlainLedger<C>
         this.directory = directory;
         this.corruption = ledger.replica().ofState;
         corruption.opened(true);
+        ledger.replica().stateFile = file();
         if (Files.exists(file())) {
             try (var source = new DataInputStream(new ByteArrayInputStream(Files.readAllBytes(file())))) {
                 position = Bytes.wrap(source.readNBytes(source.readInt()));

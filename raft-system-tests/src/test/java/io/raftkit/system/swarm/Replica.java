@@ -6,6 +6,7 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.testkit.simulation.environment.Machine;
 import io.raftkit.testkit.simulation.observation.DiskContents;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
@@ -43,6 +44,13 @@ final class Replica {
 
     /** Whether a state on disk has been committed. */
     boolean hasStateFile;
+
+    /** The file of its state on disk; null for a state on the heap. */
+    @Nullable
+    Path stateFile;
+
+    /** The highest index that it has had durably before it lost synced writes; 0 if it has lost none. */
+    long lostUpTo;
 
     /** The note of its snapshot store. */
     Bytes note = Bytes.EMPTY;

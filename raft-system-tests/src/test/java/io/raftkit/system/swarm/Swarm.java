@@ -105,6 +105,11 @@ public final class Swarm implements Extension {
     public static HostSimulation ofHosts(long seed, Coverage coverage) {
         Set<FeatureKind> kinds = FeatureKind.draw(seed);
         kinds.removeAll(FeatureKind.STANDALONE_ONLY);
+        return ofHosts(seed, kinds, coverage);
+    }
+
+    /** The simulation of hosts with these features. It can run once. */
+    public static HostSimulation ofHosts(long seed, Set<FeatureKind> kinds, Coverage coverage) {
         return Extended.hosts(seed, new Swarm(seed, kinds, coverage), kinds.contains(FeatureKind.STATE_ON_DISK))
                 .commands(commandsOf(kinds));
     }
@@ -231,6 +236,14 @@ public final class Swarm implements Extension {
     @Override
     public boolean checks(Risk.Kind kind) {
         return RISKS_OF_FEATURES.contains(kind);
+    }
+
+    @Override
+    public boolean explainsSuspicion(GroupId group, NodeId from, String what) {
+        return replicas.values().stream()
+                .anyMatch(replica -> replica.id().equals(from)
+                        && replica.group.id().equals(group)
+                        && LostWrites.isReportedIn(what, replica));
     }
 
     @Override

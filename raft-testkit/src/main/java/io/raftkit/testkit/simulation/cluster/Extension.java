@@ -99,6 +99,11 @@ public interface Extension {
         return false;
     }
 
+    /** Whether this extension has caused what a node reports as suspicious about its peer {@code from}. */
+    default boolean explainsSuspicion(GroupId group, NodeId from, String what) {
+        return false;
+    }
+
     /** Whether this extension has caused a node to stop or to refuse its start. It must then repair that node. */
     default boolean handles(GroupId group, NodeId node, Throwable failure) {
         return false;

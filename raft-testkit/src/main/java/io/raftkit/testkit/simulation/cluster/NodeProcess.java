@@ -201,12 +201,15 @@ final class NodeProcess implements VirtualTime.Owner, NodeListener {
 
     /**
      * Reports a violation if the node ignores a message as suspicious. That must not happen, because all nodes run
-     * correct code and no disk is rolled back.
+     * correct code, unless the {@link Extension} has rolled back a disk.
      */
     @Override
     public void suspicious(NodeId from, String what) {
         if (what.contains(Extension.OLD_VERSION) && !isOldMember(from)) {
             // An expected refusal of an old version: the sender is no member, or has been upgraded since.
+            return;
+        }
+        if (cluster.extension().explainsSuspicion(GroupId.DEFAULT, from, what)) {
             return;
         }
         cluster.observers()

@@ -1,8 +1,11 @@
 package io.raftkit.testkit.simulation.environment;
 
 import io.raftkit.error.StorageException;
+import io.raftkit.model.Incarnation;
 import io.raftkit.testkit.files.CrashFileSystem;
 import java.io.IOException;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
@@ -36,6 +39,7 @@ public final class MachineFaults {
     private static final long NO_SYNC = Long.MAX_VALUE / 2;
 
     private final VirtualTime time;
+    private final Set<Incarnation> droppedWrites = new HashSet<>();
     private long hungUntil;
     private boolean hangsForGood;
     private long fullUntil;
@@ -92,6 +96,11 @@ public final class MachineFaults {
     public void corrupt(Corruption now) {
         corruption = now;
         wasCorrupted |= now != Corruption.NONE;
+    }
+
+    /** The logs whose store reports a corrupt last write at each start, until its node announces the repair. */
+    public Set<Incarnation> droppedWrites() {
+        return droppedWrites;
     }
 
     /** Whether data on the disk was ever corrupted. */

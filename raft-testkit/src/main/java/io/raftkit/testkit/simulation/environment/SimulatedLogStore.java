@@ -103,6 +103,9 @@ public final class SimulatedLogStore implements CrashableLogStore {
         }
         loop = loop == null ? context.disk() : loop;
         listener = context.listener();
+        if (faults.droppedWrites().contains(disk.incarnation())) {
+            listener.droppedCorruptWrite(() -> faults.droppedWrites().remove(disk.incarnation()));
+        }
         long usable = Draw.one(random, 0L, 1L << 20, 1L << 40, 1L << 40);
         if (usable > 0) { // the default schedule of snapshots depends on the free space, and on whether it is known
             listener.usable(usable);

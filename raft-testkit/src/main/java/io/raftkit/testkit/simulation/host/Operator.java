@@ -245,6 +245,11 @@ final class Operator {
         group.leader().filter(leader -> leader.host().isActive()).ifPresent(leader -> {
             NodeStatus status = leader.status();
             for (Member member : status.configuration().members()) {
+                SimulatedReplica replica = group.replicas().get(member.id());
+                if (replica != null && !group.hasReplicaOf(member) && group.wasMember(replica)) {
+                    replaceIfOutdated(replica);
+                    continue;
+                }
                 boolean isReplaced = group.replicas().containsKey(member.id()) && !group.hasReplicaOf(member);
                 if (isReplaced || deployment.host(member.id()).replicas().wasOfEarlier(group, member.incarnation())) {
                     var unused = leader.raft()
@@ -254,6 +259,16 @@ final class Operator {
                 }
             }
         });
+    }
+
+    /** A leader has revoked the vote of a replica that lost entries. Its health advises an empty replica. */
+    private void replaceIfOutdated(SimulatedReplica replica) {
+        boolean isAdvised = replica.node()
+                .filter(node -> node.raft().health().reason().contains("give it an empty replica"))
+                .isPresent();
+        if (isAdvised && !replaced.contains(replica)) {
+            replace(replica);
+        }
     }
 
     private void ask(Transfer transfer) {

@@ -295,6 +295,9 @@ final class ReplicaNode implements NodeListener {
         if (what.contains(Extension.OLD_VERSION) && !deployment.extension().equals(Extension.NONE)) {
             return; // the extension has not upgraded that host yet
         }
+        if (deployment.extension().explainsSuspicion(id, from, what)) {
+            return;
+        }
         group().observers()
                 .report(new Violation(
                         "No Unexpected Error", host.id() + " ignores a message from " + from + ": " + what));

@@ -134,6 +134,13 @@ public final class SimulatedGroup {
         return replica != null && member.isOf(replica.incarnation());
     }
 
+    /** Whether any committed configuration has named the incarnation of this replica. */
+    boolean wasMember(SimulatedReplica replica) {
+        return oracles.committedLog().configurations().values().stream()
+                .flatMap(each -> each.members().stream())
+                .anyMatch(member -> member.incarnation().equals(replica.incarnation()));
+    }
+
     /**
      * Whether the members are exactly the replicas, all are voters, and all use the last committed configuration, which
      * is not joint.

@@ -60,6 +60,13 @@ public interface Observer {
     /** The node's disk lost its data. */
     default void wiped(NodeId node) {}
 
+    /**
+     * The disk of a node that is down has lost synced writes, but keeps its incarnation.
+     *
+     * @param before a copy of the disk before the loss
+     */
+    default void lostWrites(NodeView before, NodeView after) {}
+
     /** The node is paused until the virtual time {@code until}, in nanoseconds. */
     default void paused(NodeId node, long until) {}
 

@@ -169,6 +169,11 @@ public final class Observers implements Observer {
     }
 
     @Override
+    public void lostWrites(NodeView before, NodeView after) {
+        notifyEach("lostWrites", observer -> observer.lostWrites(before, after));
+    }
+
+    @Override
     public void paused(NodeId node, long until) {
         notifyEach("paused", observer -> observer.paused(node, until));
     }

@@ -24,12 +24,21 @@ final class CommittedIsDurable implements Observer {
     private final Map<Incarnation, NodeView> disks = new HashMap<>();
 
     private final Map<NodeId, NodeView> latest = new HashMap<>();
+
+    /** Each disk as it was before it last lost synced writes. A leader may still count their acknowledgements. */
+    private final Map<Incarnation, NodeView> beforeLoss = new HashMap<>();
+
     private long checked;
 
     @Override
     public void started(NodeView node, NodeStatus status) {
         disks.put(node.disk().incarnation(), node);
         latest.put(node.id(), node);
+    }
+
+    @Override
+    public void lostWrites(NodeView before, NodeView after) {
+        beforeLoss.put(before.disk().incarnation(), before);
     }
 
     @Override
@@ -82,6 +91,7 @@ final class CommittedIsDurable implements Observer {
     private boolean keeps(Member member, LogId id) {
         boolean isNamed = !member.incarnation().equals(Incarnation.UNKNOWN);
         NodeView disk = isNamed ? disks.get(member.incarnation()) : latest.get(member.id());
-        return disk != null && disk.keeps(id);
+        NodeView former = disk == null ? null : beforeLoss.get(disk.disk().incarnation());
+        return (disk != null && disk.keeps(id)) || (former != null && former.keeps(id));
     }
 }

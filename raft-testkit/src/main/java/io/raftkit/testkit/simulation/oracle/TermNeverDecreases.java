@@ -32,6 +32,14 @@ final class TermNeverDecreases implements Observer {
     }
 
     @Override
+    public void lostWrites(NodeView before, NodeView after) {
+        long kept = after.durable().hardState().term();
+        if (kept < before.durable().hardState().term()) {
+            named.computeIfPresent(after.id(), (node, term) -> Math.min(term, kept));
+        }
+    }
+
+    @Override
     public void started(NodeView node, NodeStatus status) {
         long term = named.getOrDefault(node.id(), 0L);
         if (status.term() < term) {

@@ -178,6 +178,37 @@ class OraclesTest {
     }
 
     @Test
+    void lostWritesExcuseOnlyTheMatchIndexesThatWereDurable() {
+        NodeView before = node(N2, 1, 1, 1);
+        before.durable().hardState(new HardState(1, null));
+        NodeView after = node(N2, 1);
+        MatchIndexIsDurable oracle = new MatchIndexIsDurable();
+        oracle.started(after, follower(N2, 1));
+        oracle.lostWrites(before, after);
+        NodeView leader = node(N1, 1, 1, 1, 1, 1);
+        oracle.sent(leader, N2, heartbeat(1, new LogId(1, 3)));
+
+        breaks("Match Index Is Durable", () -> oracle.sent(leader, N2, heartbeat(1, new LogId(1, 4))));
+        breaks("Match Index Is Durable", () -> oracle.sent(leader, N2, heartbeat(2, new LogId(1, 3))));
+    }
+
+    @Test
+    void anOldDiskExcusesOnlyTheTermsAfterItsOwn() {
+        NodeView before = node(N2, 1);
+        before.durable().hardState(new HardState(5, null));
+        NodeView after = node(N2, 1);
+        after.durable().hardState(new HardState(3, null));
+        TermNeverDecreases oracle = new TermNeverDecreases();
+        oracle.sent(before, N1, heartbeat(5, new LogId(1, 1)));
+        oracle.lostWrites(before, before);
+        breaks("Term Never Decreases", () -> oracle.started(after, follower(N2, 3)));
+
+        oracle.lostWrites(before, after);
+        oracle.started(after, follower(N2, 3));
+        breaks("Term Never Decreases", () -> oracle.started(after, follower(N2, 2)));
+    }
+
+    @Test
     void decreasingIndexesAndTermsAreReported() {
         Monotonicity oracle = new Monotonicity();
         oracle.changed(node(N1), follower(N1, 2, 3, 4), follower(N1, 3, 4, 4));
