@@ -324,6 +324,9 @@ public final class RaftServerBuilder {
 
     /**
      * Calls {@link #set} for each property that begins with {@code raftkit.}, such as {@code raftkit.electionTimeout}.
+     * A known setting also counts if that prefix has another letter case, or ends with a dash or underscore.
+     *
+     * @throws IllegalArgumentException as {@link #set} does, or if a file in UTF-16 was loaded in another encoding
      */
     public RaftServerBuilder properties(Properties properties) {
         TextSources.readProperties(given, properties);

@@ -15,20 +15,11 @@ final class CorruptStates extends Feature {
     @Override
     void begin() {
         atMembers(4, FaultKind.DISK, "gets a corrupt state", (replica, node) -> {
-            if (replica.hasStateFile
-                    && swarm.replicas(replica.group).stream().noneMatch(Replica::isCorrupt)
-                    && !swarm.exempts(Exemption.REPLAY_OF_REMOVED_COMMAND, mayReplayRemovedCommand(replica))) {
+            if (replica.hasStateFile && swarm.replicas(replica.group).stream().noneMatch(Replica::isCorrupt)) {
                 replica.corrupt(replica.ofState);
                 swarm.operator.call();
             }
         });
-    }
-
-    /** The only member falls back to its own snapshot, and the log after it may hold a command of the old version. */
-    private boolean mayReplayRemovedCommand(Replica replica) {
-        return replica.group.members().size() == 1
-                && replica.group.levels().application() < application.latest
-                && application.second.codec().equals(Release.REMOVES_COMMAND.codec());
     }
 
     @Override

@@ -44,9 +44,6 @@ public enum Exemption {
     REMOVED_COMMAND_AFTER_ALARM(
             "a member with an alarm saves no checkpoint, and stops at a removed command if it can get no snapshot",
             "reference/VERSION_RULES.md#removed-commands"),
-    REPLAY_OF_REMOVED_COMMAND(
-            "the state of an only member is not corrupted while a release that removes a command is rolled out",
-            "reference/LIMITATIONS.md#upgrades-and-rollbacks"),
     ROLLOUT_WITHOUT_WITNESS(
             "a release without its guard is not outvoted, because a voter got a snapshot during another member's alarm",
             "reference/VERSION_RULES.md#undetected-changes"),

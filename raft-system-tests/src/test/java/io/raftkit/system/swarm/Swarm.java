@@ -209,13 +209,13 @@ public final class Swarm implements Extension {
 
     @Override
     public void configure(NodeId node, RaftNodeBuilder builder) {
-        builder.applicationVersion(application.versionOn(node));
+        builder.applicationVersion(application.declaredOn(node)).holdVersion(application.repairBuilds.contains(node));
         features.values().forEach(feature -> feature.configure(builder));
     }
 
     @Override
     public void configure(NodeId host, GroupBuilder builder) {
-        builder.applicationVersion(application.versionOn(host));
+        builder.applicationVersion(application.declaredOn(host)).holdVersion(application.repairBuilds.contains(host));
         features.values().forEach(feature -> feature.configure(builder));
     }
 
