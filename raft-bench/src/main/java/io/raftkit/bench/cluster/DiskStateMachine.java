@@ -8,12 +8,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import org.mapdb.HTreeMap;
+import java.util.Map;
 import org.mapdb.Serializer;
 
 /** A state machine for the commands and queries of {@link KeyValueStateMachine}, with the map on disk. */
 public final class DiskStateMachine extends MapDbStateMachine {
-    private HTreeMap<Long, byte[]> values;
+    private Map<Long, byte[]> values;
 
     public DiskStateMachine(Path directory) {
         super(MapDbState.open(directory));

@@ -6,9 +6,9 @@ import io.raftkit.storage.mapdb.MapDbState;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.mapdb.BTreeMap;
 import org.mapdb.Serializer;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -52,7 +52,7 @@ public class OpenStateBenchmark extends DiskSuite {
     void prepare(Path fresh) throws Exception {
         directory = fresh;
         try (MapDbState state = MapDbState.open(fresh)) {
-            BTreeMap<String, byte[]> map = state.map("pairs", Serializer.STRING, Serializer.BYTE_ARRAY);
+            Map<String, byte[]> map = state.map("pairs", Serializer.STRING, Serializer.BYTE_ARRAY);
             List<Bytes> values = Samples.commands(VALUE_BYTES);
             for (int i = 0; i < pairs; i++) {
                 map.put(key(i), values.get(i % values.size()).toByteArray());

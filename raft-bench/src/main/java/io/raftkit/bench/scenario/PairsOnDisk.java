@@ -13,27 +13,27 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.concurrent.ThreadLocalRandom;
-import org.mapdb.BTreeMap;
 import org.mapdb.Serializer;
 
 /** A sorted map on disk whose keys are the numbers from 0 on. A command is a key and a value, a query is a key. */
 class PairsOnDisk extends MapDbStateMachine {
-    private BTreeMap<Long, byte[]> pairs;
+    private NavigableMap<Long, byte[]> pairs;
 
     PairsOnDisk(Path directory) {
         super(MapDbState.open(directory));
         pairs = pairs(state());
     }
 
-    private static BTreeMap<Long, byte[]> pairs(MapDbState state) {
+    private static NavigableMap<Long, byte[]> pairs(MapDbState state) {
         return state.map("pairs", Serializer.LONG_DELTA, Serializer.BYTE_ARRAY);
     }
 
     /** Creates a state with random values, one pair after the other, as commands would. */
     static void create(Path directory, long count, int valueBytes) throws IOException {
         try (MapDbState state = MapDbState.open(directory)) {
-            BTreeMap<Long, byte[]> pairs = pairs(state);
+            NavigableMap<Long, byte[]> pairs = pairs(state);
             for (long key = 0; key < count; key++) {
                 pairs.put(key, randomBytes(valueBytes));
                 if (state.isCommitDue()) {

@@ -46,10 +46,10 @@ public final class DiskKeyValueStore extends MapDbStateMachine {
      * Moves the key-value pairs from {@link #FORMER_MAP} to {@link #MAP}, in several commits if there are many. A
      * restart after a crash continues the migration.
      */
-    private void convert(BTreeMap<String, byte[]> former) {
-        former.entryIterator().forEachRemaining(pair -> {
-            contents.put(pair.getKey(), Bytes.wrap(pair.getValue()), 0);
-            former.remove(pair.getKey());
+    private void convert(Map<String, byte[]> former) {
+        former.forEach((key, value) -> {
+            contents.put(key, Bytes.wrap(value), 0);
+            former.remove(key);
             if (isCommitDue()) {
                 finish(commit(position()));
             }

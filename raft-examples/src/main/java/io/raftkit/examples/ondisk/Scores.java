@@ -6,12 +6,12 @@ import io.raftkit.storage.mapdb.MapDbStateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
-import org.mapdb.BTreeMap;
+import java.util.NavigableMap;
 import org.mapdb.Serializer;
 
 /** The scores of players, in MapDB. The command {@code ada 7} adds 7 points, the query {@code ada} returns them. */
 public final class Scores extends MapDbStateMachine {
-    private BTreeMap<String, Long> scores;
+    private NavigableMap<String, Long> scores;
 
     /** Opens the scores in a directory, which is created if necessary. */
     public Scores(Path directory) {

@@ -11,7 +11,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.mapdb.BTreeMap;
 import org.mapdb.DataInput2;
 import org.mapdb.Serializer;
@@ -62,7 +62,26 @@ class EmptyLeavesTest {
         }
     }
 
-    private void drainFromBothEnds(BTreeMap<Long, Long> queue) {
+    @Test
+    void theViewOfAMapIsDrainedFromBothEnds() {
+        drainFromBothEnds(view());
+    }
+
+    @Test
+    void newIteratorsOfAViewSkipTheEmptiedLeaves() {
+        for (long taken = 0; taken < COUNT / 2; taken++) {
+            view().remove(view().keySet().iterator().next());
+            view().remove(view().descendingKeySet().iterator().next());
+        }
+        assertThat(decoded / COUNT).isLessThan(20);
+        assertThat(view()).containsOnlyKeys(COUNT / 2 - 1, COUNT / 2);
+    }
+
+    private NavigableMap<Long, Long> view() {
+        return state.map("map", map.getKeySerializer(), Serializer.LONG);
+    }
+
+    private void drainFromBothEnds(NavigableMap<Long, Long> queue) {
         for (long taken = 0; taken < COUNT / 2; taken++) {
             assertThat(Objects.requireNonNull(queue.pollFirstEntry()).getValue())
                     .isEqualTo(taken - 1);
@@ -72,15 +91,17 @@ class EmptyLeavesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aRangeIsDrainedWhileEntriesArePutBack(boolean descends) {
-        NavigableMap<Long, Long> queue = descends ? map.subMap(0L, COUNT).descendingMap() : map.subMap(0L, COUNT);
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void aRangeIsDrainedWhileEntriesArePutBack(boolean isView, boolean descends) {
+        NavigableMap<Long, Long> range = (isView ? view() : map).subMap(0L, true, COUNT, false);
+        NavigableMap<Long, Long> queue = descends ? range.descendingMap() : range;
         long taken = 0;
         for (; !queue.isEmpty(); taken++) {
             long key = descends ? COUNT - 1 - taken : taken;
             assertThat(queue.navigableKeySet().pollFirst()).isEqualTo(key);
             queue.put(key, key);
-            assertThat(queue.pollFirstEntry().getValue()).isEqualTo(key);
+            assertThat(Objects.requireNonNull(queue.pollFirstEntry()).getValue())
+                    .isEqualTo(key);
         }
         assertThat(taken).isEqualTo(COUNT);
         assertThat(decoded / COUNT).isLessThan(50);

@@ -1,6 +1,7 @@
 package io.raftkit.storage.mapdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import com.google.common.collect.testing.ConcurrentMapTestSuiteBuilder;
 import com.google.common.collect.testing.ConcurrentNavigableMapTestSuiteBuilder;
@@ -11,36 +12,28 @@ import com.google.common.collect.testing.features.CollectionSize;
 import com.google.common.collect.testing.features.Feature;
 import com.google.common.collect.testing.features.MapFeature;
 import io.raftkit.testkit.files.CrashFileSystem;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.SortedMap;
-import java.util.concurrent.ConcurrentNavigableMap;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import junit.framework.Test;
 import junit.framework.TestFailure;
 import junit.framework.TestResult;
 import junit.framework.TestSuite;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.mapdb.Serializer;
 
-/** Runs the suites of Guava's testlib. Only the tests of {@linkplain MapDifferencesTest known differences} may fail. */
-@Tag("full")
+/**
+ * Runs the suites of Guava's testlib, without exceptions. Their maps fit into one leaf; {@link MapComparisonTest} has
+ * larger ones.
+ */
 class GuavaSuitesTest {
     private static final List<Feature<?>> FEATURES =
             List.of(MapFeature.GENERAL_PURPOSE, CollectionFeature.SUPPORTS_ITERATOR_REMOVE);
-
-    /** The last one checks the comparator. */
-    private static final Pattern KNOWN = Pattern.compile("test(HashCode|ToString).*(entrySet|[.]Map\\w+Tester)"
-            + "|testAdd(All)?_unsupported.*entrySet|testSpliteratorKnownOrder.*descending");
 
     private final MapDbState state = MapDbState.open(CrashFileSystem.create().directory("state"));
 
@@ -62,55 +55,24 @@ class GuavaSuitesTest {
         return map;
     }
 
-    /** Changes only {@code comparator()} of descending views, from which Guava derives the suites for their ranges. */
-    @SuppressWarnings("unchecked") // the proxy has the interface of the view
-    private static <T> T withTrueComparators(T view, boolean descends) {
-        Class<?> type = view instanceof Map ? ConcurrentNavigableMap.class : NavigableSet.class;
-        return (T) Proxy.newProxyInstance(null, new Class<?>[] {type}, (proxy, method, arguments) -> {
-            try {
-                Object result = method.invoke(view, arguments);
-                if (result instanceof NavigableMap || result instanceof NavigableSet) {
-                    return withTrueComparators(
-                            result, descends != method.getName().startsWith("descending"));
-                }
-                return result instanceof Comparator<?> order && descends ? order.reversed() : result;
-            } catch (InvocationTargetException e) {
-                throw Objects.requireNonNull(e.getCause());
-            }
-        });
-    }
-
-    @Test
-    void aSortedMapIsAConcurrentNavigableMap() {
-        checkSorted(CollectionSize.SEVERAL);
-    }
-
-    @Test
-    @Tag("soak")
-    void soIsOneWithAtMostOneEntry() {
-        checkSorted(CollectionSize.ZERO, CollectionSize.ONE);
-    }
-
-    private void checkSorted(CollectionSize... sizes) {
-        TestSuite suite = ConcurrentNavigableMapTestSuiteBuilder.using(new TestStringSortedMapGenerator() {
+    @TestFactory
+    @Tag("full")
+    Stream<DynamicTest> aSortedMapIsAConcurrentNavigableMap() {
+        return partsOf(ConcurrentNavigableMapTestSuiteBuilder.using(new TestStringSortedMapGenerator() {
                     @Override
                     protected SortedMap<String, String> create(Map.Entry<String, String>[] entries) {
-                        return GuavaSuitesTest.<SortedMap<String, String>>withTrueComparators(
-                                fill(state.map(nextName(), Serializer.STRING, Serializer.STRING), entries), false);
+                        return fill(state.map(nextName(), Serializer.STRING, Serializer.STRING), entries);
                     }
                 })
                 .named("sorted")
-                .withFeatures(sizes)
+                .withFeatures(CollectionSize.ANY, CollectionFeature.KNOWN_ORDER)
                 .withFeatures(FEATURES)
-                .withFeatures(CollectionFeature.KNOWN_ORDER)
-                .createTestSuite();
-
-        check(suite);
+                .createTestSuite());
     }
 
-    @Test
-    void aHashMapIsAConcurrentMap() {
-        TestSuite suite = ConcurrentMapTestSuiteBuilder.using(new TestStringMapGenerator() {
+    @TestFactory
+    Stream<DynamicTest> aHashMapIsAConcurrentMap() {
+        return partsOf(ConcurrentMapTestSuiteBuilder.using(new TestStringMapGenerator() {
                     @Override
                     protected Map<String, String> create(Map.Entry<String, String>[] entries) {
                         return fill(state.hashMap(nextName(), Serializer.STRING, Serializer.STRING), entries);
@@ -119,33 +81,28 @@ class GuavaSuitesTest {
                 .named("hashed")
                 .withFeatures(CollectionSize.ANY)
                 .withFeatures(FEATURES)
-                .createTestSuite();
-
-        check(suite);
+                .createTestSuite());
     }
 
-    private static void check(TestSuite suite) {
+    /** One test for each size and each tester or view. One for each of Guava's would flood the reports. */
+    private static Stream<DynamicTest> partsOf(TestSuite suite) {
+        assertThat(suite.countTestCases()).isGreaterThan(900);
+        return Collections.list(suite.tests()).stream()
+                .flatMap(size -> Collections.list(((TestSuite) size).tests()).stream())
+                .map(part -> dynamicTest(part.toString(), () -> check(part)));
+    }
+
+    private static void check(Test part) {
         TestResult result = new TestResult();
-        suite.run(result);
+        part.run(result);
 
-        assertThat(result.runCount()).isGreaterThan(900);
-        assertThat(Stream.of(result.errors(), result.failures())
-                        .flatMap(each -> Collections.list(each).stream())
-                        .filter(failure -> !isKnown(failure)))
-                .isEmpty();
-    }
-
-    private static boolean isKnown(TestFailure failure) {
-        Throwable thrown = failure.thrownException();
-        String test = failure.failedTest().toString();
-        return thrown instanceof NullPointerException
-                ? test.contains("NO_BOUND") && reversesADescendingView(thrown)
-                : KNOWN.matcher(test).lookingAt();
-    }
-
-    private static boolean reversesADescendingView(Throwable thrown) {
-        return Stream.of(thrown.getStackTrace())
-                .anyMatch(frame -> frame.getClassName().endsWith("$DescendingMap")
-                        && frame.getMethodName().equals("descendingMap"));
+        List<TestFailure> failures = Stream.of(result.errors(), result.failures())
+                .flatMap(each -> Collections.list(each).stream())
+                .toList();
+        if (!failures.isEmpty()) {
+            throw new AssertionError(
+                    failures.size() + " tests failed, first " + failures.get(0),
+                    failures.get(0).thrownException());
+        }
     }
 }

@@ -34,6 +34,7 @@ import java.util.stream.StreamSupport;
 import kotlin.Unit;
 import kotlin.jvm.functions.Function1;
 import org.jspecify.annotations.Nullable;
+import org.mapdb.MapExtra;
 
 /**
  * Calls each method of a map and of its views with random arguments, and does the same with a {@link TreeMap}. The
@@ -90,13 +91,17 @@ final class MapComparison {
         isSorted = map instanceof NavigableMap;
         assertSame(map, "opening");
         for (Part part : Part.values()) {
-            for (Method method : methodsOf(part == Part.MAP ? map.getClass() : typeOf(part))) {
+            for (Method method : methodsOf(part == Part.MAP ? publicTypeOf(map) : typeOf(part))) {
                 compare(map, new View(map, model, 0, false), part, method);
             }
             for (Method method : isSorted ? methodsOf(typeOf(part)) : List.<Method>of()) {
                 compare(map, randomView((NavigableMap<Object, Object>) map), part, method);
             }
         }
+    }
+
+    private Class<?> publicTypeOf(Map<Object, Object> map) {
+        return map instanceof MapExtra ? map.getClass() : isSorted ? SortedStateMap.class : Map.class;
     }
 
     private Class<?> typeOf(Part part) {
@@ -162,7 +167,7 @@ final class MapComparison {
         Call expected = new Call(view, part, method, seed);
         String name = part + "." + method.getName() + "/" + method.getParameterCount();
         found.add(name);
-        if (actual.isKnownToDiffer()) {
+        if (actual.isUnspecified() || (map instanceof MapExtra && actual.isWrongInMapDb())) {
             return;
         }
         String what = name + " with " + view.bounds + " bounds" + (view.descends ? ", descending" : "");
@@ -228,17 +233,25 @@ final class MapComparison {
             }
         }
 
-        /** {@link MapDifferencesTest} has each of these. */
-        boolean isKnownToDiffer() {
+        /** The faults of the maps from {@link MapDbState#db}. */
+        boolean isWrongInMapDb() {
             boolean isHalfOpenDescent = view.descends && view.bounds == 1;
             return switch (name) {
-                case "hashCode" -> part != Part.KEYS || !keys.hasEquals();
+                case "hashCode" -> part != Part.KEYS;
                 case "add", "addAll" -> part == Part.ENTRIES && view.bounds == 0 && !view.descends;
                 case "comparator" -> view.descends;
                 case "descendingMap", "descendingKeySet", "descendingSet", "descendingIterator", "reversed" ->
                     isHalfOpenDescent;
                 case "higher", "higherKey", "higherEntry" -> !view.descends && !view.includes(arguments[0]);
                 case "lower", "lowerKey", "lowerEntry" -> view.descends && !view.includes(arguments[0]);
+                default -> false;
+            };
+        }
+
+        boolean isUnspecified() {
+            return switch (name) {
+                case "hashCode" ->
+                    part == Part.VALUES || !keys.hasEquals() || (part != Part.KEYS && !values.hasEquals());
                 // As ConcurrentSkipListMap, and unlike TreeMap, for keys outside a view:
                 case "replace", "compute", "computeIfAbsent" -> !view.includes(arguments[0]);
                 case "headMap", "tailMap", "headSet", "tailSet" -> !view.includes(arguments[0]);
@@ -302,7 +315,7 @@ final class MapComparison {
             };
         }
 
-        /** A TreeMap finds no copy of an array, but some of MapDB's methods do. So no stored array is searched for. */
+        /** A TreeMap finds no copy of an array, but the maps of a state do. So no stored array is searched for. */
         private Object value(boolean isSearched) {
             Object value = values.objects().apply(source.nextInt(VALUES));
             return isSearched && value.getClass().isArray() ? values.objects().apply(VALUES) : value;

@@ -38,12 +38,12 @@ class MapDbStateTest {
         return MapDbState.open(directory, CACHE_BYTES);
     }
 
-    private static BTreeMap<String, String> words(MapDbState state) {
+    private static SortedStateMap<String, String> words(MapDbState state) {
         return state.map("words", Serializer.STRING, Serializer.STRING);
     }
 
     private static void fill(MapDbState state, int from, int to, String text) throws IOException {
-        BTreeMap<String, String> words = words(state);
+        SortedStateMap<String, String> words = words(state);
         for (int i = from; i < to; i++) {
             words.put("word " + i, text + i);
             if (state.isCommitDue()) {

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.mapdb.BTreeMap;
 import org.mapdb.Serializer;
 
 /** The files and snapshots of a state follow its live data, whatever has happened to it. */
@@ -137,7 +136,7 @@ class StateBoundsTest {
     /** The journal has each page that a commit writes. */
     @Test
     void aSmallWriteBesideLargeValuesChangesFewPages() throws IOException {
-        BTreeMap<Long, byte[]> map = state.map("map", Serializer.LONG, Serializer.BYTE_ARRAY);
+        SortedStateMap<Long, byte[]> map = state.map("map", Serializer.LONG, Serializer.BYTE_ARRAY);
         for (long key = 0; key < 26; key++) {
             map.put(2 * key, new byte[MIB]);
             commit(state);

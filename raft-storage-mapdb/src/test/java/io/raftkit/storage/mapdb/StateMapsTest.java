@@ -151,7 +151,9 @@ class StateMapsTest {
     @Test
     void aKeyWithAnEnumIsPlacedByItsBytes() {
         try (MapDbState state = MapDbState.open(directory)) {
-            Serializer<Key> keys = state.hashMap("map", KEYS, Serializer.LONG).getKeySerializer();
+            state.hashMap("map", KEYS, Serializer.LONG);
+            Serializer<Key> keys =
+                    state.db().hashMap("map", KEYS, Serializer.LONG).open().getKeySerializer();
             assertThat(keys.hashCode(new Key("ada", DayOfWeek.MONDAY), 0)).isEqualTo(385_282_239);
         }
     }
@@ -210,7 +212,7 @@ class StateMapsTest {
             old.put(ada, 1L);
 
             new StateMaps(open(released.getStore(), true), Bytes.EMPTY)
-                    .hashed("map", keys, Serializer.LONG)
+                    .hashed("map", keys, Serializer.LONG, Runnable::run)
                     .put(bob, 2L);
 
             assertThat(old.get(ada)).isEqualTo(1);
@@ -227,7 +229,7 @@ class StateMapsTest {
                     released.hashMap("map", keys, Serializer.LONG).create();
 
             new StateMaps(open(released.getStore(), true), Bytes.EMPTY)
-                    .hashed("map", keys, Serializer.LONG)
+                    .hashed("map", keys, Serializer.LONG, Runnable::run)
                     .put(ada, 1L);
 
             assertThat(old.get(ada)).isEqualTo(1);
@@ -240,7 +242,7 @@ class StateMapsTest {
         try (DB first = open(new StoreTrivial(), false)) {
             StateMaps maps = new StateMaps(first, Bytes.EMPTY);
             for (long i = 0; i < 2_000; i++) {
-                maps.hashed("map", KEYS, Serializer.LONG).put(new Key("k" + i, null), i);
+                maps.hashed("map", KEYS, Serializer.LONG, Runnable::run).put(new Key("k" + i, null), i);
             }
             maps.store(Bytes.utf8("1"));
 
@@ -248,8 +250,8 @@ class StateMapsTest {
                     .hashMap("map", KEYS, Serializer.LONG)
                     .open()
                     .put(late, 7L);
-            Map<Key, Long> map =
-                    new StateMaps(open(first.getStore(), true), Bytes.utf8("2")).hashed("map", KEYS, Serializer.LONG);
+            Map<Key, Long> map = new StateMaps(open(first.getStore(), true), Bytes.utf8("2"))
+                    .hashed("map", KEYS, Serializer.LONG, Runnable::run);
 
             assertThat(map.get(late)).isEqualTo(7);
         }

@@ -21,13 +21,13 @@ import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.mapdb.BTreeMap;
 import org.mapdb.DB;
 import org.mapdb.Serializer;
 
@@ -50,7 +50,7 @@ class StateModelTest {
         return IntStream.range(0, Integer.getInteger("raftkit.seeds", 2));
     }
 
-    private BTreeMap<String, String> sorted() {
+    private SortedStateMap<String, String> sorted() {
         return state.map("sorted", Serializer.STRING, Serializer.STRING);
     }
 
@@ -105,7 +105,10 @@ class StateModelTest {
                 state = MapDbState.open(directory, CACHE_BYTES);
             }
             assertThat(state.verifier().verify()).isEmpty();
-            sorted().verify();
+            state.db()
+                    .treeMap("sorted", Serializer.STRING, Serializer.STRING)
+                    .open()
+                    .verify();
             assertSame(sorted(), random);
             assertThat(new HashMap<>(hashed())).isEqualTo(expected);
             assertThat(new ArrayList<>(deep())).isEqualTo(new ArrayList<>(expected.keySet()));
@@ -136,7 +139,7 @@ class StateModelTest {
         }
     }
 
-    private void assertSame(BTreeMap<String, String> map, SplittableRandom random) {
+    private void assertSame(NavigableMap<String, String> map, SplittableRandom random) {
         assertThat(new ArrayList<>(map.entrySet())).isEqualTo(new ArrayList<>(expected.entrySet()));
         for (int i = 0; i < 20; i++) {
             String key = key(random.nextInt(KEYS));
@@ -154,7 +157,7 @@ class StateModelTest {
     void anIteratorMayRemoveEntriesWhileTheStateIsCommitted() throws IOException {
         fill(300, 1_000);
         List<String> seen = new ArrayList<>();
-        for (Iterator<Map.Entry<String, String>> each = sorted().entryIterator(); each.hasNext(); ) {
+        for (Iterator<Map.Entry<String, String>> each = sorted().entrySet().iterator(); each.hasNext(); ) {
             seen.add(each.next().getKey());
             each.remove();
             if (seen.size() % 7 == 0) {
@@ -167,7 +170,7 @@ class StateModelTest {
     @Test
     void anIteratorFailsIfItsEntriesAreLongGone() throws IOException {
         fill(300, 1_000);
-        Iterator<String> values = sorted().valueIterator();
+        Iterator<String> values = sorted().values().iterator();
         sorted().clear();
         commit(state);
         assertThatThrownBy(() -> values.forEachRemaining(value -> {}))
@@ -176,13 +179,15 @@ class StateModelTest {
 
     @Test
     void stringKeysAreFoundByTheirPrefix() {
-        for (BTreeMap<String, String> map : List.of(
-                sorted(),
-                state.db().treeMap("own", Serializer.STRING, Serializer.STRING).create())) {
-            List.of("a", "ab", "ab\uffff", "ab\uffffc", "ac").forEach(key -> map.put(key, ""));
-            assertThat(map.prefixSubMap("ab").keySet()).containsExactly("ab", "ab\uffff", "ab\uffffc");
-            assertThat(map.prefixSubMap("ab\uffff").keySet()).containsExactly("ab\uffff", "ab\uffffc");
-            assertThat(map.prefixSubMap("").keySet()).hasSize(5);
+        List.of("a", "ab", "ab\uffff", "ab\uffffc", "ac").forEach(key -> sorted().put(key, ""));
+        var own =
+                state.db().treeMap("own", Serializer.STRING, Serializer.STRING).create();
+        own.putAll(sorted());
+        for (Function<String, Map<String, String>> prefixed :
+                List.<Function<String, Map<String, String>>>of(sorted()::prefixSubMap, own::prefixSubMap)) {
+            assertThat(prefixed.apply("ab").keySet()).containsExactly("ab", "ab\uffff", "ab\uffffc");
+            assertThat(prefixed.apply("ab\uffff").keySet()).containsExactly("ab\uffff", "ab\uffffc");
+            assertThat(prefixed.apply("").keySet()).hasSize(5);
         }
     }
 

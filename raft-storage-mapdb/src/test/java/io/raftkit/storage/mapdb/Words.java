@@ -3,10 +3,9 @@ package io.raftkit.storage.mapdb;
 import io.raftkit.model.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.mapdb.Atomic;
-import org.mapdb.BTreeMap;
-import org.mapdb.HTreeMap;
 import org.mapdb.Serializer;
 
 /**
@@ -16,8 +15,8 @@ import org.mapdb.Serializer;
 final class Words extends MapDbStateMachine {
     private static final int MOST_BYTES = 6000;
 
-    private BTreeMap<String, String> texts;
-    private HTreeMap<String, Long> counts;
+    private SortedStateMap<String, String> texts;
+    private Map<String, Long> counts;
     private Atomic.Long total;
 
     Words(MapDbState state) {

@@ -16,8 +16,8 @@ import org.mapdb.Serializer;
  * function, read the value again, and start over unless both copies are equal. The copies are never equal if the value
  * has no {@code equals}, or if the function changes it in place. Only one thread changes a state, so this comparison
  * can safely report equality. All other comparisons, such as that of {@code replace(key, expected, value)}, must keep
- * their result, because commands in existing logs depend on it. Only the stack tells them apart; it is read only if the
- * values differ.
+ * their result. Only the stack tells them apart; it is read only if the values differ. A {@link MapView} does not call
+ * these methods, but the application may open the same map through the {@code DB}.
  */
 class ComputedValues<V> implements Serializer<V> {
     private static final Set<String> OWN = Set.of(ComputedValues.class.getName());

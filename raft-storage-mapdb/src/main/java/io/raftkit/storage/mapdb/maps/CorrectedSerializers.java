@@ -1,9 +1,16 @@
 package io.raftkit.storage.mapdb.maps;
 
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.mapdb.Serializer;
 import org.mapdb.serializer.GroupSerializer;
+import org.mapdb.serializer.SerializerArray;
+import org.mapdb.serializer.SerializerArrayDelta;
+import org.mapdb.serializer.SerializerArrayTuple;
 import org.mapdb.serializer.SerializerCompressionDeflateWrapper;
 import org.mapdb.serializer.SerializerCompressionWrapper;
 import org.mapdb.serializer.SerializerDoubleArray;
@@ -13,12 +20,11 @@ import org.mapdb.serializer.SerializerStringDelta2;
 
 /**
  * Replacements that work around bugs in MapDB's serializers. They can read all data that the originals wrote.
- *
- * <p>A correction changes only calls that never returned, or that damaged the map. Other results stay even if they are
- * wrong: commands in existing logs depend on them, and all members must apply a command alike.
  */
 @SuppressWarnings("unchecked") // a replacement has the type of its original
 final class CorrectedSerializers {
+    private static final NarrowStrings NARROW = new NarrowStrings();
+
     /** Serializers of immutable values with {@code equals} and a hash code that is the same in every process. */
     private static final List<Serializer<?>> OF_PLAIN_VALUES = List.of(
             Serializer.STRING,
@@ -27,6 +33,7 @@ final class CorrectedSerializers {
             Serializer.STRING_DELTA2,
             Serializer.STRING_INTERN,
             Serializer.STRING_ASCII,
+            NARROW,
             Serializer.STRING_NOSIZE,
             Serializer.LONG,
             Serializer.LONG_PACKED,
@@ -46,9 +53,14 @@ final class CorrectedSerializers {
 
     private static final Map<Class<?>, GroupSerializer<?>> OF_SORTED_KEYS = Map.of(
             SerializerStringDelta2.class, new DeltaStrings(),
-            SerializerStringAscii.class, new NarrowStrings(),
             SerializerDoubleArray.class, new OrderedDoubles(),
             SerializerFloatArray.class, new OrderedFloats());
+
+    private static final Set<Class<?>> WRAPPERS = Set.of(
+            SerializerArray.class,
+            SerializerArrayDelta.class,
+            SerializerCompressionWrapper.class,
+            SerializerCompressionDeflateWrapper.class);
 
     private CorrectedSerializers() {}
 
@@ -65,23 +77,57 @@ final class CorrectedSerializers {
         if (keys instanceof SerializerCompressionWrapper) {
             return new SerializerCompressionWrapper<>(ofSortedElements(Internals.wrappedBy(keys)));
         }
-        return (GroupSerializer<K>) OF_SORTED_KEYS.getOrDefault(keys.getClass(), (GroupSerializer<K>) readable(keys));
+        return (GroupSerializer<K>) OF_SORTED_KEYS.getOrDefault(keys.getClass(), (GroupSerializer<K>) ofObjects(keys));
     }
 
     static <V> GroupSerializer<V> ofSortedValues(GroupSerializer<V> values, StateStore store) {
         return values instanceof LeafValues || (isPlain(values) && values.fixedSize() >= 0)
                 ? values
-                : new LeafValues<>((GroupSerializer<V>) readable(values), store);
+                : new LeafValues<>((GroupSerializer<V>) ofObjects(values), store);
     }
 
     static <V> Serializer<V> ofHashedValues(Serializer<V> values) {
-        return values instanceof ComputedValues || isPlain(values) ? values : new ComputedValues<>(readable(values));
+        return values instanceof ComputedValues || isPlain(values)
+                ? ofObjects(values)
+                : new ComputedValues<>(ofObjects(values));
     }
 
-    static <T> Serializer<T> readable(Serializer<T> serializer) {
-        return serializer instanceof SerializerCompressionDeflateWrapper<T> wrapper
-                ? new Deflated<>(wrapper)
-                : serializer;
+    /** A serializer that reads back what it writes, in any place of a map. Returns its argument if that does. */
+    static <T> Serializer<T> ofObjects(Serializer<T> serializer) {
+        Serializer<T> narrowed = (Serializer<T>) narrowed(serializer);
+        return narrowed instanceof SerializerCompressionDeflateWrapper<T> wrapper ? new Deflated<>(wrapper) : narrowed;
+    }
+
+    /** Replaces {@code STRING_ASCII}, also inside MapDB's serializers for compression, arrays and tuples. */
+    private static Serializer<?> narrowed(Serializer<?> serializer) {
+        Class<?> type = serializer.getClass();
+        if (type == SerializerStringAscii.class) {
+            return NARROW;
+        } else if (type == SerializerArrayTuple.class) {
+            Serializer<?>[] parts = (Serializer<?>[]) Internals.get(type, serializer, "ser");
+            Serializer<?>[] used =
+                    Stream.of(parts).map(CorrectedSerializers::narrowed).toArray(Serializer<?>[]::new);
+            return Arrays.equals(parts, used)
+                    ? serializer
+                    : new SerializerArrayTuple(used, (Comparator<?>[]) Internals.get(type, serializer, "comp"));
+        } else if (!WRAPPERS.contains(type)) {
+            return serializer;
+        }
+        Class<?> owner = type == SerializerArrayDelta.class ? SerializerArray.class : type;
+        Serializer<?> wrapped = (Serializer<?>) Internals.get(owner, serializer, "serializer");
+        Serializer<Object> used = (Serializer<Object>) narrowed(wrapped);
+        if (used.equals(wrapped)) {
+            return serializer;
+        } else if (type == SerializerArray.class) {
+            return new SerializerArray<>(used, (Class<Object>) Internals.get(type, serializer, "componentType"));
+        } else if (type == SerializerArrayDelta.class) {
+            return new SerializerArrayDelta<>(used);
+        } else if (serializer instanceof SerializerCompressionDeflateWrapper<?> deflate) {
+            int level = (int) Internals.get(type, serializer, "compressLevel");
+            return new SerializerCompressionDeflateWrapper<>(
+                    (GroupSerializer<Object>) used, level, Internals.dictionary(deflate));
+        }
+        return new SerializerCompressionWrapper<>((GroupSerializer<Object>) used);
     }
 
     /** Orders NaN last; MapDB treats NaN as both less and greater than any number. 0.0 and -0.0 stay equal. */

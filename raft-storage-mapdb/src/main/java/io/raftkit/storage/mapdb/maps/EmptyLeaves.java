@@ -17,7 +17,8 @@ import org.mapdb.BTreeMapJava.Node;
  * a queue. They cannot be merged before the next commit: a descending iterator relies on the links that it has seen.
  *
  * <p>So the tree stays as it is. A search that reads several empty leaves in a row gets another leaf in place of the
- * next one, from the far end of the gap. All other readers get the stored leaf.
+ * next one, from the far end of the gap. All other readers get the stored leaf. Only MapDB's own searches need that
+ * substitute; a {@link Cursor} asks for the gap.
  */
 final class EmptyLeaves {
     /**
@@ -51,7 +52,7 @@ final class EmptyLeaves {
      * A key range that has no entries: above {@code after}, up to and including {@code upTo}. A null bound stands for
      * the beginning or the end of the map.
      */
-    private record Gap(@Nullable Object after, @Nullable Object upTo) {}
+    record Gap(@Nullable Object after, @Nullable Object upTo) {}
 
     private final SortedTree tree;
     private final Comparator<Object> order;
@@ -126,7 +127,8 @@ final class EmptyLeaves {
         hasGaps = false;
     }
 
-    private synchronized @Nullable Gap gapWith(TreeNode leaf) {
+    /** The known empty range that includes an empty leaf; null if there is none. */
+    synchronized @Nullable Gap gapWith(TreeNode leaf) {
         var before = gaps.floorEntry(tree.lowerBound(leaf));
         return before != null && compare(tree.upperBound(leaf), before.getValue().upTo) <= 0 ? before.getValue() : null;
     }

@@ -27,7 +27,7 @@ public final class HashedKeys<K> implements Serializer<K> {
     }
 
     private final Serializer<K> keys;
-    private final Serializer<K> reader;
+    private final Serializer<K> corrected;
 
     /** Whether the application's serializer has a hash function of its own. */
     private final boolean hasOwnHash;
@@ -36,7 +36,7 @@ public final class HashedKeys<K> implements Serializer<K> {
 
     public HashedKeys(Serializer<K> keys) {
         this.keys = keys instanceof HashedKeys<K> wrapped ? wrapped.keys : keys;
-        this.reader = CorrectedSerializers.readable(this.keys);
+        this.corrected = CorrectedSerializers.ofObjects(this.keys);
         this.hasOwnHash = !IdentityHashes.method(this.keys.getClass(), "hashCode", Object.class, int.class)
                 .getDeclaringClass()
                 .getName()
@@ -68,7 +68,7 @@ public final class HashedKeys<K> implements Serializer<K> {
     private byte[] bytesOf(K key) {
         DataOutput2 output = new DataOutput2();
         try {
-            keys.serialize(output, key);
+            corrected.serialize(output, key);
         } catch (IOException e) {
             throw new UncheckedIOException("a key of " + key.getClass() + " cannot be serialized", e);
         }
@@ -92,12 +92,12 @@ public final class HashedKeys<K> implements Serializer<K> {
 
     @Override
     public void serialize(DataOutput2 output, K key) throws IOException {
-        keys.serialize(output, key);
+        corrected.serialize(output, key);
     }
 
     @Override
     public K deserialize(DataInput2 input, int bytes) throws IOException {
-        return reader.deserialize(input, bytes);
+        return corrected.deserialize(input, bytes);
     }
 
     @Override

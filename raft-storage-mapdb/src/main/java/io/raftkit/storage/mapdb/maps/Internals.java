@@ -1,5 +1,7 @@
 package io.raftkit.storage.mapdb.maps;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -22,10 +24,10 @@ import org.mapdb.serializer.SerializerCompressionDeflateWrapper;
 /** All access to the parts of MapDB that are not public. */
 @SuppressWarnings("unchecked") // MapDB's fields have raw types
 final class Internals {
-    private static final Field FLAGS = field(Node.class, "flags");
-    private static final Field LINK = field(Node.class, "link");
-    private static final Field KEYS = field(Node.class, "keys");
-    private static final Field VALUES = field(Node.class, "values");
+    private static final VarHandle FLAGS = ofNode("flags", byte.class);
+    private static final VarHandle LINK = ofNode("link", long.class);
+    private static final VarHandle KEYS = ofNode("keys", Object.class);
+    private static final VarHandle VALUES = ofNode("values", Object.class);
     private static final Field KEY_SERIALIZER = field(NodeSerializer.class, "keySerializer");
     private static final Field VALUE_SERIALIZER = field(NodeSerializer.class, "valueSerializer");
     private static final Field NODE_SERIALIZER = field(BTreeMap.class, "nodeSerializer");
@@ -59,12 +61,17 @@ final class Internals {
         return call(() -> accessible(type.getDeclaredField(name)));
     }
 
+    private static VarHandle ofNode(String name, Class<?> type) {
+        return call(() -> MethodHandles.privateLookupIn(Node.class, MethodHandles.lookup())
+                .findVarHandle(Node.class, name, type));
+    }
+
     private static <T> Constructor<T> constructor(Class<T> type, Class<?>... parameters) {
         return call(() -> accessible(type.getDeclaredConstructor(parameters)));
     }
 
     static TreeNode open(Node node) {
-        return call(() -> new TreeNode(FLAGS.getByte(node), LINK.getLong(node), KEYS.get(node), VALUES.get(node)));
+        return new TreeNode((byte) FLAGS.get(node), (long) LINK.get(node), KEYS.get(node), VALUES.get(node));
     }
 
     static Node close(TreeNode node) {
@@ -92,6 +99,11 @@ final class Internals {
         return (GroupSerializer<T>) get(wrapper, "serializer");
     }
 
+    /** Reads a field that {@code type} declares. */
+    static Object get(Class<?> type, Object owner, String name) {
+        return call(() -> field(type, name).get(owner));
+    }
+
     static byte[] dictionary(SerializerCompressionDeflateWrapper<?> wrapper) {
         return (byte[]) get(wrapper, "dictionary");
     }
@@ -110,7 +122,7 @@ final class Internals {
     }
 
     private static Object get(Object owner, String name) {
-        return call(() -> field(owner.getClass(), name).get(owner));
+        return get(owner.getClass(), owner, name);
     }
 
     /** Passes each collection that is opened to a listener: MapDB puts all of them into a cache by name. */

@@ -7,9 +7,8 @@ import org.mapdb.DataOutput2;
 import org.mapdb.serializer.SerializerStringAscii;
 
 /**
- * Fixes {@code Serializer.STRING_ASCII} for sorted keys. MapDB stores only the low byte of each character, so a key
- * with a wider character is out of order, which also hides its neighbours. This class writes a {@link #MARK} before
- * such a key, and three bytes for each character from {@link #ESCAPE} on.
+ * Fixes {@code Serializer.STRING_ASCII}, which stores only the low byte of each character. This class writes a
+ * {@link #MARK} before a text with a wider character, and three bytes for each character from {@link #ESCAPE} on.
  */
 final class NarrowStrings extends SerializerStringAscii {
     /** MapDB reads this as a leading zero of the packed length, and never writes it. */
@@ -18,13 +17,13 @@ final class NarrowStrings extends SerializerStringAscii {
     private static final char ESCAPE = 0xFF;
 
     @Override
-    public void serialize(DataOutput2 output, String key) throws IOException {
-        if (key.chars().allMatch(letter -> letter <= ESCAPE)) {
-            super.serialize(output, key);
+    public void serialize(DataOutput2 output, String text) throws IOException {
+        if (isNarrow(text)) {
+            super.serialize(output, text);
             return;
         }
         StringBuilder escaped = new StringBuilder();
-        key.chars().forEach(letter -> {
+        text.chars().forEach(letter -> {
             if (letter >= ESCAPE) {
                 escaped.append(ESCAPE).append((char) (letter >> Byte.SIZE));
             }
@@ -32,6 +31,15 @@ final class NarrowStrings extends SerializerStringAscii {
         });
         output.writeByte(MARK);
         super.serialize(output, escaped.toString());
+    }
+
+    private static boolean isNarrow(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) > ESCAPE) {
+                return false;
+            }
+        }
+        return true;
     }
 
     @Override
@@ -42,11 +50,11 @@ final class NarrowStrings extends SerializerStringAscii {
         if (!isEscaped) {
             return stored;
         }
-        StringBuilder key = new StringBuilder();
+        StringBuilder text = new StringBuilder();
         for (CharBuffer rest = CharBuffer.wrap(stored); rest.hasRemaining(); ) {
             char letter = rest.get();
-            key.append(letter == ESCAPE ? (char) (rest.get() << Byte.SIZE | rest.get()) : letter);
+            text.append(letter == ESCAPE ? (char) (rest.get() << Byte.SIZE | rest.get()) : letter);
         }
-        return key.toString();
+        return text.toString();
     }
 }

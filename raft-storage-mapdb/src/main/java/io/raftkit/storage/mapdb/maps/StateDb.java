@@ -44,6 +44,10 @@ public final class StateDb extends DB {
 
     private static void prepare(HTreeMap<?, ?> map) {
         Arrays.setAll(Internals.locks(map), segment -> new UpgradableLock());
+        Serializer<?> keys = CorrectedSerializers.ofObjects(map.getKeySerializer());
+        if (!keys.equals(map.getKeySerializer())) {
+            Internals.setFinal(map, "keySerializer", keys);
+        }
         Serializer<?> values = CorrectedSerializers.ofHashedValues(map.getValueSerializer());
         if (!values.equals(map.getValueSerializer())) {
             Internals.setFinal(map, "valueSerializer", values);

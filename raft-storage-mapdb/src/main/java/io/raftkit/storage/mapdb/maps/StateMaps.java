@@ -2,6 +2,7 @@ package io.raftkit.storage.mapdb.maps;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.phrases.Log;
+import io.raftkit.storage.mapdb.SortedStateMap;
 import io.raftkit.storage.mapdb.maps.HashedKeys.ByBytes;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,6 +12,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.mapdb.Atomic;
@@ -52,8 +55,8 @@ public final class StateMaps {
     private final DB db;
 
     // Guarded by this object.
-    private final Map<String, BTreeMap<?, ?>> sortedMaps = new HashMap<>();
-    private final Map<String, HTreeMap<?, ?>> hashMaps = new HashMap<>();
+    private final Map<String, SortedStateMap<?, ?>> sortedMaps = new HashMap<>();
+    private final Map<String, ConcurrentMap<?, ?>> hashMaps = new HashMap<>();
     private final Map<String, HashedKeys<?>> hashedKeys = new HashMap<>();
     private final Map<String, ByBytes> placements = new TreeMap<>();
     private Atomic.@Nullable String stored;
@@ -99,9 +102,9 @@ public final class StateMaps {
 
     /** The sorted map with this name, which is created if necessary. */
     @SuppressWarnings("unchecked") // the application passes the same serializers each time
-    public synchronized <K, V> BTreeMap<K, V> sorted(
+    public synchronized <K, V> SortedStateMap<K, V> sorted(
             String name, GroupSerializer<K> keys, GroupSerializer<V> values, StateStore store) {
-        BTreeMap<K, V> map = (BTreeMap<K, V>) sortedMaps.get(name);
+        SortedStateMap<K, V> map = (SortedStateMap<K, V>) sortedMaps.get(name);
         if (map == null || db.isClosed()) {
             if (ONLY_FOR_KEYS.contains(values) && !db.exists(name)) {
                 throw new IllegalArgumentException("the values of the sorted map " + name + " have a delta serializer,"
@@ -116,44 +119,55 @@ public final class StateMaps {
             if (!usedValues.equals(values)) {
                 forgetSerializer(name + "#valueSerializer");
             }
-            map = db.treeMap(name, usedKeys, usedValues).createOrOpen();
+            BTreeMap<K, V> tree = db.treeMap(name, usedKeys, usedValues).createOrOpen();
+            map = new SortedView<>(Objects.requireNonNull(store.treeOf(Internals.nodeSerializer(tree))), values);
             sortedMaps.put(name, map);
         }
         return map;
     }
 
-    /** The hash map with this name, which is created if necessary. */
+    /**
+     * The hash map with this name, which is created if necessary.
+     *
+     * @param keepingDeleted see {@link StateStore#keepingDeleted}
+     */
     @SuppressWarnings("unchecked") // the application passes the same serializers each time
-    public synchronized <K, V> HTreeMap<K, V> hashed(String name, Serializer<K> keys, Serializer<V> values) {
-        HTreeMap<K, V> map = (HTreeMap<K, V>) hashMaps.get(name);
-        if (map == null || db.isClosed()) {
+    public synchronized <K, V> ConcurrentMap<K, V> hashed(
+            String name, Serializer<K> keys, Serializer<V> values, Consumer<Runnable> keepingDeleted) {
+        ConcurrentMap<K, V> view = (ConcurrentMap<K, V>) hashMaps.get(name);
+        if (view == null || db.isClosed()) {
             if (WITHOUT_SIZE.contains(keys) && !db.exists(name)) {
                 throw new IllegalArgumentException("the keys of the hash map " + name + " would be stored without their"
                         + " size, and could not be read: use the serializer without NOSIZE in its name");
             }
+            HTreeMap<K, V> map;
             if (CorrectedSerializers.isPlain(keys) || OF_BYTES.contains(keys)) {
-                map = openHashed(name, keys, values);
+                map = openHashed(name, keys, CorrectedSerializers.ofObjects(keys), values);
             } else {
                 HashedKeys<K> hashed = (HashedKeys<K>) hashedKeys.computeIfAbsent(name, any -> new HashedKeys<>(keys));
                 boolean isNew = !db.exists(name);
-                forgetSerializer(name + "#keySerializer");
-                map = openHashed(name, hashed, values);
+                map = openHashed(name, keys, hashed, values);
                 // The serializer differs if the application has already opened this map directly through the DB.
                 if (map.getKeySerializer().equals(hashed)) {
                     place(name, map, hashed, isNew);
                 }
             }
-            hashMaps.put(name, map);
+            view = new HashView<>(map, values, keepingDeleted);
+            hashMaps.put(name, view);
         }
-        return map;
+        return view;
     }
 
-    private <K, V> HTreeMap<K, V> openHashed(String name, Serializer<K> keys, Serializer<V> values) {
+    private <K, V> HTreeMap<K, V> openHashed(
+            String name, Serializer<K> keys, Serializer<K> usedKeys, Serializer<V> values) {
+        if (!usedKeys.equals(keys)) {
+            forgetSerializer(name + "#keySerializer");
+        }
         Serializer<V> usedValues = CorrectedSerializers.ofHashedValues(values);
         if (!usedValues.equals(values)) {
             forgetSerializer(name + "#valueSerializer");
         }
-        return db.hashMap(name, keys, usedValues).createOrOpen();
+        return db.hashMap(name, usedKeys, usedValues).createOrOpen();
     }
 
     /** Removes a serializer from MapDB's catalog. MapDB would otherwise prefer it to the corrected serializer. */
