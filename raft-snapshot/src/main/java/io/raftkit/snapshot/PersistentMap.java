@@ -30,8 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Reads and changes take logarithmic time. Several threads may read a map.
  *
- * <p>Do not store null values: {@link #without} cannot remove them. A result of a command or query must not contain
- * this map, because {@code JsonCodec} cannot encode it.
+ * <p>A result of a command or query must not contain this map, because {@code JsonCodec} cannot encode it.
  *
  * @param <K> the keys, sorted by their natural order
  * @param <V> the values, which must not be modified either
@@ -108,9 +107,9 @@ public final class PersistentMap<K extends Comparable<? super K>, V> implements 
         return new PersistentMap<>(root.with(key, value).asRoot(), isDeclared);
     }
 
-    /** Returns a map without {@code key}, or this map if the key is absent or its value is null. */
+    /** Returns a map without {@code key}, or this map if the key is absent. */
     public PersistentMap<K, V> without(K key) {
-        return get(key) == null ? this : new PersistentMap<>(root.without(key).asRoot(), isDeclared);
+        return containsKey(key) ? new PersistentMap<>(root.without(key).asRoot(), isDeclared) : this;
     }
 
     /** The entries, sorted by key. */

@@ -122,13 +122,12 @@ class PersistentMapModelTest {
 
     @Test
     @SuppressWarnings("NullAway") // applications can pass null, and their logs must replay alike
-    void aNullKeyCanOnlyStandAloneAndANullValueIsNotRemoved() {
+    void aNullKeyCanOnlyStandAlone() {
         PersistentMap<String, String> empty = PersistentMap.empty();
         assertThat(empty.get(null)).isNull();
         assertThat(empty.with(null, "a")).hasSize(1);
         assertThatNullPointerException().isThrownBy(() -> empty.with(null, "a").get("a"));
         assertThatNullPointerException().isThrownBy(() -> empty.with("a", "a").with(null, "a"));
-        assertThat(empty.with("a", null).without("a")).hasSize(1);
     }
 
     /** Checks the invariants of the tree, and returns the number of its nodes. */

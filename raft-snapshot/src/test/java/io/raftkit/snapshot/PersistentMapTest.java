@@ -109,10 +109,10 @@ class PersistentMapTest {
 
     @Test
     @SuppressWarnings("NullAway") // as in an application without nullness checks
-    void aKeyIsContainedUntilItIsRemovedWhichANullValuePrevents() {
+    void aKeyIsContainedUntilItIsRemoved() {
         assertThat(EMPTY.with("a", 1).containsKey("a")).isTrue();
         assertThat(EMPTY.with("a", 1).containsKey("b")).isFalse();
         assertThat(EMPTY.with("a", 1).without("a").containsKey("a")).isFalse();
-        assertThat(EMPTY.with("a", null).without("a").containsKey("a")).isTrue();
+        assertThat(EMPTY.with("a", null).without("a").containsKey("a")).isFalse();
     }
 }
