@@ -13,8 +13,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * Turns {@link Move}s into commands. It keeps to the assumptions of GUARANTEES.md: no message arrives twice, no disk
- * forgets a vote, and only a minority of the voters lose their disks.
+ * Turns {@link Move}s into commands. It keeps to the assumptions of GUARANTEES.md: no message arrives twice, and only
+ * a minority of the voters lose their disks.
  */
 final class Adversary {
     /** The rounds of an exchange that an election takes. Its first commit takes two more. */
