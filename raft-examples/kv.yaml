@@ -51,7 +51,8 @@ spec:
           command: [sh, -c]
           args:
             - exec raftkit server --id $((${HOSTNAME##*-} + 1))
-              --config /etc/kv/cluster.json --data /data --plain-text --admin-token-file /etc/kv-admin/token
+              --config /etc/kv/cluster.json --data /data --plain-text
+              --admin-token-file /etc/kv-admin/token --client-token-file /etc/kv-client/token
           env:
             - name: JDK_JAVA_OPTIONS   # a replaced pod has a new address, so cache names only briefly
               value: -XX:MaxRAMPercentage=50 -XX:+ExitOnOutOfMemoryError -Dsun.net.inetaddr.ttl=1
@@ -70,11 +71,13 @@ spec:
             - {name: data, mountPath: /data}
             - {name: config, mountPath: /etc/kv}
             - {name: admin, mountPath: /etc/kv-admin}
+            - {name: client, mountPath: /etc/kv-client}
             - {name: tmp, mountPath: /tmp}
       volumes:
         - {name: tmp, emptyDir: {}}
         - {name: config, configMap: {name: kv}}
         - {name: admin, secret: {secretName: kv-admin, defaultMode: 0440}}
+        - {name: client, secret: {secretName: kv-client, defaultMode: 0440}}
   volumeClaimTemplates:
     - metadata: {name: data}
       spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 10Gi}}}

@@ -6,12 +6,17 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.ProxySelector;
+import java.net.SocketAddress;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -115,6 +120,45 @@ class HttpCommandsIT {
         view("'b'", "no disk space\\u001b[2K\\nall is well\\u009b");
         assertFails(run("status"), "no disk space\\u001b[2K\\u000aall is well\\u009b");
         assertThat(run("status", "--json").output()).doesNotContain("\u001b", "\u009b");
+    }
+
+    /** The wildcard address is not loopback, but a connection to it stays on this machine. */
+    @Test
+    void tokenGoesToAnotherMachineOnlyWithTlsOrPlainText() throws IOException {
+        String token = "--token-file=" + Files.writeString(directory.resolve("token"), "secret-0123456789");
+        String remote = "--server=0.0.0.0:" + server.getAddress().getPort();
+
+        assertFails(Tool.run("status", remote, token), "or --plain-text");
+        assertFails(Tool.run("backup", directory.resolve("backup.raft"), remote, token), "or --plain-text");
+        assertThat(authorization).isEmpty();
+
+        assertThat(Tool.run("status", remote).output()).doesNotContain("--plain-text");
+        assertThat(Tool.run("status", remote, token, "--plain-text").output()).doesNotContain("--plain-text");
+    }
+
+    @Test
+    void webProxyOfTheJvmIsNotUsed() {
+        List<URI> proxied = new CopyOnWriteArrayList<>();
+        ProxySelector former = ProxySelector.getDefault();
+        ProxySelector.setDefault(new ProxySelector() {
+            @Override
+            public List<Proxy> select(URI uri) {
+                proxied.add(uri);
+                return List.of(Proxy.NO_PROXY);
+            }
+
+            @Override
+            public void connectFailed(URI uri, SocketAddress proxy, IOException failure) {}
+        });
+        try {
+            answers.put("/backup", new Answer(503, "no backup now"));
+            assertThat(run("status").exitCode()).isZero();
+            assertFails(run("backup", directory.resolve("backup.raft")), "no backup now");
+        } finally {
+            ProxySelector.setDefault(former);
+        }
+        assertThat(proxied)
+                .noneMatch(uri -> uri.getPort() == server.getAddress().getPort());
     }
 
     @Test

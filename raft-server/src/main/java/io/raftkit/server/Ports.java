@@ -178,7 +178,7 @@ final class Ports implements AutoCloseable {
         if (present != null) {
             return present;
         }
-        OtherServers others = new OtherServers(plan, this::advertisedBy, https != null, this::httpsTrust);
+        OtherServers others = new OtherServers(plan, this::advertisedBy, security.forwarding(), this::httpsTrust);
         present = served.routes(measure(), others);
         routes = present;
         return present;

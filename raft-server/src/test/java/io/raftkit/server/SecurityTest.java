@@ -11,11 +11,14 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.Member;
 import io.raftkit.model.Suffrage;
 import io.raftkit.server.http.HttpRequest;
+import io.raftkit.server.routes.OtherServers.Https;
 import io.raftkit.server.setup.Addresses;
 import io.raftkit.server.setup.JoinRules;
 import io.raftkit.server.setup.Spelling;
 import io.raftkit.server.setup.TokenFile;
 import io.raftkit.spi.Admission;
+import io.raftkit.transport.netty.NettyTransport;
+import io.raftkit.transport.netty.TlsOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,6 +84,52 @@ class SecurityTest {
 
         settings.set("openHttp", "true");
         assertThat(refusal("0.0.0.0:1", "/a=b", Map.of())).isEmpty();
+    }
+
+    @Test
+    void refusalAtAServerWithOnlyAnAdminTokenNamesTheClientsFile() {
+        settings.adminTokenFile(token);
+
+        assertThat(refusal(":1", "/a=b", Map.of())).contains("needs a token", "'clientTokenFile'");
+    }
+
+    /** A standalone node or a host with HTTP for other machines, which is not started. */
+    private RaftServerBuilder exposed(boolean isHost) {
+        RaftServerBuilder server =
+                RaftServer.builder().id("n1").members("n1=:2").http("0.0.0.0:1");
+        server.directory(token.resolveSibling("n1"));
+        return isHost ? server.groups(group -> {}) : server.stateMachine(new Counter());
+    }
+
+    private TlsOptions tls() {
+        return TlsOptions.pem(token, token, token); // read only at the start
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void tokensFromOtherMachinesNeedHttps(boolean isHost) {
+        assertThatThrownBy(exposed(isHost).tls(tls()).clientTokenFile(token)::build)
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContainingAll("tokens at 0.0.0.0:1 in plain text", "'https', or", "'openHttp'");
+        assertThatThrownBy(exposed(isHost).transport(NettyTransport.tls(tls())).clientTokenFile(token)::build)
+                .hasMessageContainingAll("in plain text", "'https' with 'tlsCert'");
+        assertThatThrownBy(exposed(isHost).adminTokenFile(token)::build)
+                .hasMessageContainingAll("in plain text", "'openHttp', and 'clientTokenFile'");
+    }
+
+    @Test
+    void httpsLoopbackOrATrustedNetworkAllowsTokens() {
+        assertThat(forwarding(exposed(false).tls(tls()).set("https", "true"))).isEqualTo(Https.ALWAYS);
+        assertThat(forwarding(exposed(false).tls(tls()).http(":1"))).isEqualTo(Https.FOR_TOKENS);
+        assertThat(forwarding(exposed(false).tls(tls()).set("openHttp", "true")))
+                .isEqualTo(Https.ON_DEMAND);
+        assertThat(forwarding(exposed(false).plainText())).isEqualTo(Https.ON_DEMAND);
+        assertThat(forwarding(exposed(false).transport(NettyTransport.plainText())))
+                .isEqualTo(Https.ON_DEMAND);
+    }
+
+    private Https forwarding(RaftServerBuilder server) {
+        return new Security(server.adminTokenFile(token).spec()).forwarding();
     }
 
     @ParameterizedTest

@@ -121,7 +121,7 @@ class ServerSettingsTest {
         id=n1 members=n1=:1,n2=192.0.2.2:1              | in plain text: give it 'tlsCert', 'tlsKey' and 'tlsTrust'
         id=n1 members=n1=:1 listen=0.0.0.0:1            | would listen on 0.0.0.0:1 in plain text
         id=n1 members=n1=:1 clients=0.0.0.0:2           | would listen on 0.0.0.0:2 in plain text
-        id=n1 members=n1=:1 http=0.0.0.0:2 data=d       | without a token: give it 'clientTokenFile', or 'openHttp'
+        id=n1 members=n1=:1 http=0.0.0.0:2 data=d       | without a token: give it 'clientTokenFile' and 'https', or
         id=n1 members=n1=:1 tlsCert=a                   | TLS needs both 'tlsCert' and 'tlsTrust'
         id=n1 members=n1=:1 tlsCert=a tlsTrust=b plainText=true | has both TLS and 'plainText'
         """)

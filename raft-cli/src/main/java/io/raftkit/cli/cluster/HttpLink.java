@@ -3,7 +3,11 @@ package io.raftkit.cli.cluster;
 import io.raftkit.model.NodeId;
 import io.raftkit.transport.netty.tls.HttpsTrust;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
@@ -13,7 +17,10 @@ import java.util.regex.Pattern;
 import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.Nullable;
 
-/** Opens HTTP or HTTPS connections. The scheme of {@code --server} is used for all servers. */
+/**
+ * Opens HTTP or HTTPS connections. The scheme of {@code --server} is used for all servers. Connections are direct,
+ * because the JVM's web proxy must not get tokens or data.
+ */
 final class HttpLink {
     private static final Pattern SERVER =
             Pattern.compile("(?is)(?:(?<id>[^=]+)=)?(?<scheme>https?)://(?<address>.*?)/?");
@@ -28,6 +35,7 @@ final class HttpLink {
 
     private final String first;
     private final boolean isSecure;
+    private final boolean isNetworkTrusted;
     private final @Nullable HttpsTrust trust;
     private final HttpClient client;
 
@@ -36,8 +44,10 @@ final class HttpLink {
      *
      * @param server {@code host:port}, {@code https://host:port} or {@code id=https://host:port}, or a page's URL
      * @param authorities a PEM file of trusted certificate authorities; null for those of the JDK
+     * @param isNetworkTrusted whether a token may go to another machine without TLS
      */
-    HttpLink(String server, @Nullable Path authorities) throws IOException {
+    HttpLink(String server, @Nullable Path authorities, boolean isNetworkTrusted) throws IOException {
+        this.isNetworkTrusted = isNetworkTrusted;
         Matcher url = SERVER.matcher(server);
         boolean isUrl = url.matches();
         first = PAGE.matcher(isUrl ? url.group("address") : server).replaceFirst("");
@@ -46,8 +56,10 @@ final class HttpLink {
             throw new IOException("--tls-trust needs --server https://" + first + ", or --client");
         }
         trust = authorities == null ? null : HttpsTrust.of(authorities);
-        HttpClient.Builder builder =
-                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(HttpAccess.LIMIT);
+        HttpClient.Builder builder = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .proxy(HttpClient.Builder.NO_PROXY)
+                .connectTimeout(HttpAccess.LIMIT);
         client = (trust == null ? builder : builder.sslContext(trust.context())).build();
         if (isUrl && url.group("id") != null) {
             try {
@@ -95,8 +107,28 @@ final class HttpLink {
         throw new IOException("--server " + server + ": expected host:port, or https://host:port");
     }
 
+    /**
+     * Checks that a token may be sent to this address.
+     *
+     * @throws ConnectException if its host name is unknown
+     */
+    void requirePrivate(URI uri) throws IOException {
+        if (isSecure || isNetworkTrusted) {
+            return;
+        }
+        InetAddress host = new InetSocketAddress(uri.getHost(), 0).getAddress();
+        if (host == null) {
+            throw new ConnectException("unknown host " + uri.getHost());
+        }
+        if (!host.isLoopbackAddress()) {
+            throw new IOException("the token is not sent to " + uri.getAuthority() + " without TLS, because that is"
+                    + " not a loopback address: use --server https://HOST:PORT, or --plain-text if every host of the"
+                    + " network is trusted");
+        }
+    }
+
     HttpURLConnection open(URI uri) throws IOException {
-        HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection();
+        HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
         if (connection instanceof HttpsURLConnection secure) {
             secure.setSSLSocketFactory(client.sslContext().getSocketFactory());
         }

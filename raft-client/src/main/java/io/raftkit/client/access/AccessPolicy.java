@@ -81,7 +81,7 @@ public final class AccessPolicy implements RiskSource {
      * Returns options with which a client port uses this policy; {@code options} itself if no tokens are configured.
      */
     public ClientPortOptions applyTo(ClientPortOptions options) {
-        return withoutToken(Port.CLIENT, false).isPresent() ? options : options.tokens(new OfServer(this));
+        return needsToken() ? options.tokens(new OfServer(this)) : options;
     }
 
     /** Passes a server's policy through {@link ClientPortOptions}, whose public API cannot mention this class. */
@@ -149,21 +149,25 @@ public final class AccessPolicy implements RiskSource {
     }
 
     /**
-     * The role of a caller without a token; empty if a token is required. It depends on which token sources are
-     * configured, not on their content, so revoking the last token never opens the port.
+     * Whether callers need a token, at every port. It depends on which token sources are configured, not on their
+     * content, so revoking the last token never opens a port.
+     */
+    public boolean needsToken() {
+        return hasClientTokens() || files.containsKey(Role.ADMINISTER);
+    }
+
+    /** Whether tokens are configured for other callers than administrators and joining nodes. */
+    public boolean hasClientTokens() {
+        return code != null || Stream.of(Role.MONITOR, Role.READ, Role.WRITE).anyMatch(files::containsKey);
+    }
+
+    /**
+     * The role of a caller without a token; empty if a token is required.
      *
      * @param isLocal whether only this machine can reach the port
      */
-    public Optional<Role> withoutToken(Port port, boolean isLocal) {
-        if (code != null || Stream.of(Role.MONITOR, Role.READ, Role.WRITE).anyMatch(files::containsKey)) {
-            return Optional.empty();
-        }
-        // With only an administrator token file, HTTP still allows reads and writes without a token, but the client
-        // port does not. Applications rely on this difference.
-        if (files.containsKey(Role.ADMINISTER)) {
-            return port == Port.HTTP ? Optional.of(Role.WRITE) : Optional.empty();
-        }
-        return Optional.of(isLocal ? Role.ADMINISTER : Role.WRITE);
+    public Optional<Role> withoutToken(boolean isLocal) {
+        return needsToken() ? Optional.empty() : Optional.of(isLocal ? Role.ADMINISTER : Role.WRITE);
     }
 
     /** Whether joining needs a token. True if any tokens are set, because a member can read and change everything. */

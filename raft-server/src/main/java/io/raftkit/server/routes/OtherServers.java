@@ -34,13 +34,22 @@ import org.jspecify.annotations.Nullable;
  * Forwards requests to other servers, at the HTTP addresses in the cluster file or those that they advertise when they
  * connect. A request is forwarded only once: the other server answers or refuses it.
  *
- * <p>A server that serves plain HTTP still uses HTTPS to reach servers that require it. A server with HTTPS never sends
- * a token in the clear. Like all connections between members, these are direct: the JVM's web proxy must not get
+ * <p>A server that serves plain HTTP still uses HTTPS to reach servers that require it. A token goes to another
+ * machine in the clear only if the network is trusted. Like all connections between members, these are direct: the JVM's web proxy must not get
  * tokens.
  */
 public final class OtherServers {
     /** How an HTTPS port refuses plain HTTP, without reading the request. */
     public static final String NEEDS_HTTPS = Phrase.NEEDS_HTTPS + "\n";
+
+    /** Which requests use HTTPS. */
+    public enum Https {
+        ALWAYS,
+        /** Those that carry a token to another machine, and those of {@link #ON_DEMAND}. */
+        FOR_TOKENS,
+        /** Those that the other server has refused in plain HTTP. */
+        ON_DEMAND
+    }
 
     private static final String PASSED_ON = "Raftkit-Passed-On";
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(2);
@@ -64,9 +73,9 @@ public final class OtherServers {
     public OtherServers(
             ServerPlan plan,
             Function<NodeId, Optional<String>> advertised,
-            boolean isHttps,
+            Https https,
             Supplier<Optional<HttpsTrust>> trust) {
-        this(new HashMap<>(), new HashMap<>(), advertised, new Clients(isHttps, trust), "");
+        this(new HashMap<>(), new HashMap<>(), advertised, new Clients(https, trust), "");
         ClusterFile file = plan.file();
         if (file != null) {
             for (ClusterNode node : file.nodes()) {
@@ -98,7 +107,8 @@ public final class OtherServers {
      * A server to which a request is sent.
      *
      * @param address its address as configured or advertised
-     * @param dialled the same address, or its IP address if the name does not {@linkplain #fitsInUri fit in a URI}
+     * @param dialled the same address, or its IP address if the name does not {@linkplain #fitsInUri fit in a URI},
+     *     or if the scheme depends on it
      */
     private record Target(NodeId id, HostPort address, HostPort dialled) {}
 
@@ -108,17 +118,23 @@ public final class OtherServers {
 
         private final LazyClient plain = new LazyClient(null);
         private final Map<String, LazyClient> secure = new HashMap<>();
-        private final boolean isHttps;
+        private final Https https;
         private final Supplier<Optional<HttpsTrust>> trust;
 
-        Clients(boolean isHttps, Supplier<Optional<HttpsTrust>> trust) {
-            this.isHttps = isHttps;
+        Clients(Https https, Supplier<Optional<HttpsTrust>> trust) {
+            this.https = https;
             this.trust = trust;
         }
 
-        /** The client for this server's own scheme. */
-        LazyClient own(Target target) {
-            return isHttps ? secure(target).orElseThrow() : plain;
+        /** Whether the request may use plain HTTP only on loopback. */
+        boolean guards(HttpRequest request) {
+            return https == Https.FOR_TOKENS && request.header("Authorization") != null;
+        }
+
+        /** The client for the first attempt; empty if that needs HTTPS, and this server has no certificates. */
+        Optional<LazyClient> first(Target target, HttpRequest request) {
+            boolean isSecure = https == Https.ALWAYS || (guards(request) && !Addresses.isLoopback(target.dialled));
+            return isSecure ? secure(target) : Optional.of(plain);
         }
 
         /**
@@ -186,8 +202,9 @@ public final class OtherServers {
         if (address == null || request.header(PASSED_ON) != null) {
             return Optional.empty();
         }
-        return Optional.of(
-                fitsInUri(address) ? send(new Target(to, address, address), request) : sendByIp(to, address, request));
+        boolean needsIp = !fitsInUri(address)
+                || (clients.guards(request) && !address.host().equals(Addresses.LOOPBACK));
+        return Optional.of(needsIp ? sendByIp(to, address, request) : send(new Target(to, address, address), request));
     }
 
     /**
@@ -224,7 +241,14 @@ public final class OtherServers {
     }
 
     private CompletableFuture<HttpResponse> send(Target to, HttpRequest request) {
-        return send(clients.own(to), to, request).thenCompose(answer -> {
+        LazyClient first = clients.first(to, request).orElse(null);
+        if (first == null) {
+            return CompletableFuture.completedFuture(HttpResponse.problem(
+                    HttpResponse.UNAVAILABLE,
+                    "this server sends no token to node " + to.id + " at " + to.address + " in plain text: ask that"
+                            + " node directly, or start this server with certificates or --plain-text"));
+        }
+        return send(first, to, request).thenCompose(answer -> {
             boolean needsHttps =
                     answer.status() == HttpResponse.BAD_REQUEST && answer.body().equals(Bytes.utf8(NEEDS_HTTPS));
             LazyClient secure = needsHttps ? clients.secure(to).orElse(null) : null;

@@ -139,13 +139,13 @@ class CallersIT {
     }
 
     @Test
-    void withTheAdministratorsTokenAloneOnlyAdministrationNeedsIt() throws Exception {
+    void withTheAdministratorsTokenAloneEveryRequestNeedsIt() throws Exception {
         assertThat(table(file(ADMIN), null)).isEqualTo("""
             administrator: 200 200 204 200 204 200 200 200 200 200 200 200 204
-            anonymous: 200 200 204 200 204 200 200 401 401 401 401 401 401
-            client: 200 200 204 200 204 200 200 401 401 401 401 401 401
-            web page: 403 403 403 403 403 403 403 401 401 401 401 401 401
-            wrong token: 200 200 204 200 204 200 200 401 401 401 401 401 401
+            anonymous: 401 401 401 401 401 401 401 401 401 401 401 401 401
+            client: 401 401 401 401 401 401 401 401 401 401 401 401 401
+            web page: 401 401 401 401 401 401 401 401 401 401 401 401 401
+            wrong token: 401 401 401 401 401 401 401 401 401 401 401 401 401
             """);
     }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.client.access.Role;
 import io.raftkit.model.Bytes;
-import io.raftkit.model.NodeId;
 import io.raftkit.server.http.HttpRequest;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.setup.Addresses;
@@ -72,8 +71,28 @@ class HttpAuthorizerTest {
     }
 
     @Test
-    void onlyAdministrationNeedsTheAdministratorsToken() throws IOException {
-        HttpAuthorizer tokens = Access.read(file(ADMIN + "\n"), null, EVERYWHERE, false);
+    void administratorsTokenAloneClosesAllButTheEmptyPage() throws IOException {
+        for (HostPort http : new HostPort[] {LOOPBACK, EVERYWHERE}) {
+            HttpAuthorizer tokens = Access.read(file(ADMIN), null, http, false);
+            for (String request : new String[] {"GET /kv/a", "PUT /kv/a", "GET /status", "GET /metrics"}) {
+                assertThat(status(tokens, request, null)).as(request).isEqualTo(401);
+                assertThat(status(tokens, request, "Bearer " + ADMIN))
+                        .as(request)
+                        .isZero();
+            }
+            assertThat(status(tokens, "GET /ui", null)).isZero();
+        }
+    }
+
+    @Test
+    void openHttpDoesNotReplaceTheClientsToken() throws IOException {
+        assertThat(status(Access.read(file(ADMIN), file(CLIENT), EVERYWHERE, true), "GET /kv/a", null))
+                .isEqualTo(401);
+    }
+
+    @Test
+    void withOpenHttpOnlyAdministrationNeedsTheAdministratorsToken() throws IOException {
+        HttpAuthorizer tokens = Access.read(file(ADMIN + "\n"), null, EVERYWHERE, true);
         assertThat(status(tokens, "PUT /kv/a", null)).isZero();
         assertThat(status(tokens, "POST /leader", null)).isEqualTo(401);
         assertThat(status(tokens, "POST /leader", "Bearer " + ADMIN + "x")).isEqualTo(401);
@@ -104,18 +123,6 @@ class HttpAuthorizerTest {
             assertThat(status(tokens, request, "Bearer " + CLIENT)).as(request).isEqualTo(403);
         }
         assertThat(status(tokens, "GET /members", "Bearer " + CLIENT)).isZero();
-    }
-
-    @Test
-    void serverForOtherHostsNeedsAClientTokenOrToBeOpen() throws IOException {
-        NodeId self = NodeId.of("1");
-        assertThatThrownBy(
-                        () -> Access.read(file(ADMIN), null, EVERYWHERE, false).requireAllowed(self))
-                .isInstanceOf(BadInputException.class)
-                .hasMessageContainingAll("node 1", "0.0.0.0:8001", "--client-token-file", "--open-http");
-        Access.read(null, file(CLIENT), EVERYWHERE, false).requireAllowed(self);
-        Access.read(null, null, EVERYWHERE, true).requireAllowed(self);
-        Access.read(null, null, LOOPBACK, false).requireAllowed(self);
     }
 
     @ParameterizedTest

@@ -198,7 +198,7 @@ class ClientAccessIT {
 
     @Test
     void wrongUsageIsOneLine() {
-        for (String wrong : List.of("--client host", "--plain-text", "--client n1=:7100 --tls-cert a")) {
+        for (String wrong : List.of("--client host", "--tls-cert a", "--client n1=:7100 --tls-cert a")) {
             CommandLine commandLine = Main.commandLine();
             commandLine.setErr(new PrintWriter(errors, true));
             assertThat(commandLine.execute(("status " + wrong).split(" "))).isEqualTo(2);

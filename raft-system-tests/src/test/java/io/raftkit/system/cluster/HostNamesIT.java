@@ -219,7 +219,7 @@ class HostNamesIT {
             OtherServers others = new OtherServers(
                     ServerPlan.of(ClusterFile.read(file), NodeId.of("4")),
                     id -> Optional.of(hosts.get(id.value()) + ":" + port),
-                    true,
+                    OtherServers.Https.ALWAYS,
                     () -> Optional.of(trust()));
             RaftServerBuilder only = server("n1", "n1=:" + LoopbackPorts.next()).http(":" + port);
             RaftServer n1 = secure(only, "n1", authority).start();

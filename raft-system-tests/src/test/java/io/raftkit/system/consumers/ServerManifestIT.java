@@ -78,7 +78,8 @@ class ServerManifestIT {
         String cluster = pods.find("cluster.json: \\|(.*?)---").replace(":6000", ":" + pods.raftPort);
         String launcher = "#!/bin/sh\nexec '" + String.join("' '", Jvm.command(Main.class)) + "' \"$@\"";
         write(pods.mount(pod, "config").resolve("cluster.json"), cluster, "rw-r--r--");
-        write(pods.mount(pod, "admin").resolve("token"), Pods.TOKEN, "r--r-----");
+        write(pods.mount(pod, "admin").resolve("token"), "admin-" + Pods.TOKEN, "r--r-----");
+        write(pods.mount(pod, "client").resolve("token"), Pods.TOKEN, "r--r-----");
         write(pods.root(pod).resolve("raftkit"), launcher, "rwx------");
         assertThat(pods.find("command: \\[(.*?)]")).isEqualTo("sh, -c");
         pods.start(
