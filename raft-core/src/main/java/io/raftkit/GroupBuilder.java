@@ -9,7 +9,9 @@ import io.raftkit.model.GroupId;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.model.Suffrage;
 import io.raftkit.recovery.Restore;
+import io.raftkit.runtime.Entrance;
 import io.raftkit.runtime.NodeRuntime;
+import io.raftkit.runtime.startup.NodePorts;
 import io.raftkit.spi.Admission;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.NodeListener;
@@ -42,6 +44,7 @@ public final class GroupBuilder {
     private final GroupId group;
     final RaftNodeBuilder node;
     private @Nullable FirstMembers members;
+    private Admission admission = NodePorts.NO_ADMISSION_CHOSEN;
     private GroupPlan.@Nullable Source<StateMachine> stateMachine;
     private GroupPlan.@Nullable Source<LogStore> log;
     private GroupPlan.@Nullable Source<SnapshotStore> snapshots;
@@ -178,7 +181,7 @@ public final class GroupBuilder {
 
     /** See {@link RaftNodeBuilder#admission}. */
     public GroupBuilder admission(Admission value) {
-        node.admission(value);
+        admission = value;
         return this;
     }
 
@@ -327,6 +330,7 @@ public final class GroupBuilder {
         if (stateMachine == null) {
             throw new IllegalStateException("group " + group + " needs stateMachine(..): set it before start()");
         }
+        Entrance.of(host).check(admission);
         return new GroupPlan(
                 group,
                 members,
@@ -346,6 +350,7 @@ public final class GroupBuilder {
             node.snapshots(ports.snapshots());
         }
         return node.stateMachine(ports.stateMachine())
+                .admission(admission)
                 .log(ports.log())
                 .transport(ports.transport())
                 .loops(ports.loops())

@@ -15,6 +15,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Without tokens, every client that can connect may read and write. With neither {@link #tls} nor
  * {@link #plainText}, the port listens on loopback only, and those clients may also administer the cluster.
+ *
+ * <p>Tokens do not protect the port for other nodes, and a member can read and change everything. So a port with tokens
+ * opens only if its node, or each group of its host, has an {@link io.raftkit.spi.Admission}, or if the transport uses
+ * TLS and the clients have {@linkplain TlsOptions#clientTrust their own authority}. A group without an admission that
+ * starts later fails to start.
  */
 public final class ClientPortOptions {
     /** No TLS, no tokens, up to 1,000 clients. */

@@ -16,6 +16,23 @@ public interface Admission {
     Admission ANY = (applicant, proof) -> Optional.empty();
 
     /**
+     * Admits only the servers that an administrator has added, and members that have lost their data. Add a server with
+     * {@code raftkit member add} or {@code Administration.changeMembers}, and then let it join.
+     */
+    Admission ANNOUNCED = new Admission() {
+        @Override
+        public Optional<String> objection(Member applicant, Bytes proof) {
+            return Optional.of("only nodes that were added before may join: add it with 'raftkit member add', or with"
+                    + " Administration.changeMembers");
+        }
+
+        @Override
+        public Optional<String> objectionToReturn(Member applicant, Bytes proof) {
+            return Optional.empty();
+        }
+    };
+
+    /**
      * Why a server may not join; empty if it may. Called for each of its requests, several times a second.
      *
      * @param applicant the server; the transport has checked its id, as far as it can

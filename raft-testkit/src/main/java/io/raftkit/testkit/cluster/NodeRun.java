@@ -5,6 +5,7 @@ import io.raftkit.RaftNodeBuilder;
 import io.raftkit.model.NodeId;
 import io.raftkit.runtime.SkippingLoops;
 import io.raftkit.runtime.ThreadEventLoops;
+import io.raftkit.spi.Admission;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.EventLoops;
 import io.raftkit.testkit.simulation.environment.SkippedTime;
@@ -31,6 +32,7 @@ record NodeRun<S>(RaftNode node, S stateMachine, CuttableTransport transport) {
                     .snapshots(create(id, "snapshot store", recipe.snapshots(), opened));
             CuttableTransport transport =
                     new CuttableTransport(id, create(id, "transport", recipe.transports(), opened), isolated);
+            builder.admission(Admission.ANY); // a test's client port may have tokens
             recipe.settings().accept(id, builder.transport(transport).loops(new Loops(id, transport, recipe.time())));
             RaftNode node = builder.build();
 

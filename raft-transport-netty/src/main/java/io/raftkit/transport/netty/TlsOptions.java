@@ -6,6 +6,7 @@ import io.raftkit.model.NodeId;
 import io.raftkit.phrases.Durations;
 import io.raftkit.transport.netty.tls.ConnectionSecurity;
 import io.raftkit.transport.netty.tls.CredentialSource;
+import io.raftkit.transport.netty.tls.Credentials;
 import io.raftkit.transport.netty.tls.ManagerFactories;
 import io.raftkit.transport.netty.tls.PemFiles;
 import io.raftkit.transport.netty.tls.Pkcs12File;
@@ -15,9 +16,13 @@ import io.raftkit.transport.netty.tls.TlsSecurity;
 import io.raftkit.transport.netty.tls.WithClientAuthorities;
 import io.raftkit.transport.netty.wire.NettyLibrary;
 import io.raftkit.transport.netty.wire.TransportLog;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
@@ -125,6 +130,28 @@ public final class TlsOptions {
         }
         return new TlsOptions(
                 new WithClientAuthorities(ofMembers(source), authorities), null, null, openSsl, reloadPeriod);
+    }
+
+    /**
+     * Whether a client port with these options accepts a certificate authority that a transport with {@code ofMembers}
+     * does not. Clients of that authority cannot connect as members.
+     *
+     * @param self a DNS name in this side's certificates
+     * @throws TransportException if the certificates cannot be read
+     */
+    public boolean trustsMoreThan(TlsOptions ofMembers, NodeId self) {
+        try {
+            return source instanceof WithClientAuthorities
+                    || !ofMembers.authorities(self).containsAll(authorities(self));
+        } catch (IOException | GeneralSecurityException e) {
+            throw new TransportException(self + " cannot read its trusted certificates: " + e.getMessage(), e);
+        }
+    }
+
+    private Set<X509Certificate> authorities(NodeId self) throws IOException, GeneralSecurityException {
+        return source == null
+                ? Credentials.authoritiesOf(Objects.requireNonNull(trust))
+                : source.read(self).authorities();
     }
 
     private static CredentialSource ofMembers(CredentialSource source) {

@@ -56,13 +56,13 @@ public record Credentials(
         if (!isKeyOf(chain.get(0).getPublicKey(), key)) {
             throw new GeneralSecurityException("the key does not belong to the certificate");
         }
+        return new Credentials(List.copyOf(chain), key, trust, authoritiesOf(trust), List.of());
+    }
+
+    /** The certificates that a factory's manager trusts at present. */
+    public static Set<X509Certificate> authoritiesOf(TrustManagerFactory trust) throws GeneralSecurityException {
         X509Certificate[] authorities = manager(trust).getAcceptedIssuers();
-        return new Credentials(
-                List.copyOf(chain),
-                key,
-                trust,
-                authorities == null ? Set.of() : Set.copyOf(List.of(authorities)),
-                List.of());
+        return authorities == null ? Set.of() : Set.copyOf(List.of(authorities));
     }
 
     /**
