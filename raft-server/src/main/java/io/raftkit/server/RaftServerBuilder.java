@@ -299,8 +299,8 @@ public final class RaftServerBuilder {
     }
 
     /**
-     * The file of administrator tokens, which allow all requests and let nodes join. The file has one token per line,
-     * and is reloaded every second.
+     * The file of administrator tokens, which allow all requests and let nodes join. Callers without a token are
+     * then refused at all ports. The file has one token per line, and is reloaded every second.
      */
     public RaftServerBuilder adminTokenFile(Path file) {
         return with(Settings.ADMIN_TOKEN_FILE, file);

@@ -25,8 +25,10 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param listen Where to listen for other nodes, such as 0.0.0.0:7000. By default the address of this member.
  * @param clients Where to listen for clients and the raftkit command, as host:port. Off by default.
  * @param advertise Address, as host:port, at which clients reach the client port.
- * @param http Where to serve the node's own status page and routes, as host:port. Off by default.
- * @param adminTokenFile File with the tokens that allow all requests at the client port and HTTP, and joining.
+ * @param http Where to serve the node's own status page and routes, as host:port. Off by default. An address
+ *     other than loopback needs tokens and settings.https, or plain-text.
+ * @param adminTokenFile File with the tokens that allow all requests at the client port and HTTP, and joining. With it,
+ *     every caller needs a token.
  * @param clientTokenFile File with the tokens that allow all requests except administration.
  * @param joinTokenFile File with the tokens that allow joining.
  * @param readTokenFile File with the tokens that allow reading.
