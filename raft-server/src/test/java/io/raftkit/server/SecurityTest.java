@@ -10,6 +10,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.Member;
 import io.raftkit.model.Suffrage;
+import io.raftkit.runtime.Entrance.DerivedAdmission;
 import io.raftkit.server.http.HttpRequest;
 import io.raftkit.server.routes.OtherServers.Https;
 import io.raftkit.server.setup.Addresses;
@@ -91,6 +92,16 @@ class SecurityTest {
         settings.adminTokenFile(token);
 
         assertThat(refusal(":1", "/a=b", Map.of())).contains("needs a token", "'clientTokenFile'");
+    }
+
+    @Test
+    void serverWithoutRulesForJoiningHasChosenNoAdmission() {
+        assertThat(((DerivedAdmission) security().admission(id -> false)).isChosen())
+                .isFalse();
+
+        settings.clientTokenFile(token);
+        assertThat(((DerivedAdmission) security().admission(id -> false)).isChosen())
+                .isTrue();
     }
 
     /** A standalone node or a host with HTTP for other machines, which is not started. */
