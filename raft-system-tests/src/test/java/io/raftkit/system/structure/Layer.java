@@ -56,6 +56,7 @@ record Layer(String packages, List<Layer> mayUse) {
     static final Layer CLIENT = layer(
             "client..",
             BACKUP,
+            MEMORY,
             DEPLOYMENT,
             MODEL,
             ERROR,
