@@ -31,6 +31,16 @@ object Compared : Command
 
 object Tested : Command
 
+sealed class Ranked(val rank: Int) : Command
+
+object Urgent : Ranked(1)
+
+class Sized(var size: Int = 0) : Command {
+    companion object {
+        @JvmField val INSTANCE = Sized()
+    }
+}
+
 class Echo : DeclaredStateMachine<Command, String, String, String>("") {
     override fun apply(context: ApplyContext, command: Command): String = when (command) {
         is Deposit, is Stored, is Block, is Marked, is Computed -> command.toString()
@@ -38,6 +48,8 @@ class Echo : DeclaredStateMachine<Command, String, String, String>("") {
         Close -> "closed"
         Compared -> "compared"
         is Tested -> "tested"
+        Urgent -> "urgent"
+        is Sized -> "${command.size}"
     }
 
     override fun query(query: String) = ""
@@ -57,7 +69,7 @@ fun main(args: Array<String>) {
     builder.log(MemoryLogStore()).transport(MemoryNetwork().transport(id)).build().start().use { node ->
         val client = protocol.connect(node).get()
         val classes = listOf(Deposit("a", 5), Stored("a", true), Block("a", true), Marked(true), Computed(500))
-        for (command in classes + listOf(Compared, Batch(listOf(Compared)), Tested, Close)) {
+        for (command in classes + listOf(Compared, Batch(listOf(Compared)), Tested, Urgent, Sized(5), Close)) {
             val outcome = runCatching { client.propose(command).get() }.getOrElse { "$it".replace('\n', ' ') }
             println("${command.javaClass.simpleName}: $outcome")
         }

@@ -34,9 +34,10 @@ import java.util.function.Supplier;
  * long balance = client.propose(new Command.Deposit("alice", 5)).get();
  * }</pre>
  *
- * <p>The node that receives a command checks it. A command that this node cannot decode has no effect, and fails with
- * {@link InvalidRequestException}. Once a checked command is committed, every node must apply it, and a node that
- * cannot decode it stops. So mark new types and fields with {@link Since}.
+ * <p>The node that receives a command checks it. A command that this node cannot decode, or that
+ * {@link TypedStateMachine#checkProposal} refuses, has no effect, and fails with {@link InvalidRequestException}. Once
+ * a checked command is committed, every node must apply it, and a node that cannot decode it stops. So mark new types
+ * and fields with {@link Since}.
  *
  * <p>The check runs on the proposing thread, or on the client port's thread for remote clients. It adds 12 bytes to the
  * entry, which count towards the limit of the transport, but not towards {@code maxCommandBytes}.

@@ -22,6 +22,17 @@ public interface TypedStateMachine<C, Q, R> extends TimerSource<C> {
     /** Applies a committed command. See {@link StateMachine#apply}. */
     R apply(ApplyContext context, C command);
 
+    /**
+     * Checks a decoded command before it is proposed, also that of a timer. Any exception refuses the command: it does
+     * not reach the log, and fails with {@code InvalidRequestException}. By default, every command is accepted.
+     *
+     * <p>Called on the threads of clients, concurrently with all other methods: it must not use the state, and must not
+     * block. See {@link StateMachine#check}. {@link #apply} still gets the commands that an earlier build has accepted.
+     *
+     * @throws IllegalArgumentException if the command is not valid; the client gets the message
+     */
+    default void checkProposal(C command) {}
+
     /** Answers a query without changing the state. See {@link StateMachine#query}. */
     R query(Q query);
 

@@ -14,14 +14,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the objects inside a command by reflection. Needs no Jackson. */
-public final class Contents {
+/** Finds the objects inside a command by reflection. */
+final class Contents {
     private Contents() {}
 
     /**
      * Lists the value and all objects reachable from it, except through fields that are transient or not accessible.
      */
-    public static List<Object> of(Object value) {
+    static List<Object> of(Object value) {
         List<Object> found = new ArrayList<>(List.of(value));
         Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
         seen.add(value);
@@ -64,7 +64,7 @@ public final class Contents {
     }
 
     /** The value of {@code field} in {@code owner}; empty if the value is null or the field is not accessible. */
-    public static Optional<Object> get(Field field, Object owner) {
+    static Optional<Object> get(Field field, Object owner) {
         try {
             return field.trySetAccessible() ? Optional.ofNullable(field.get(owner)) : Optional.empty();
         } catch (IllegalAccessException e) {
@@ -73,7 +73,7 @@ public final class Contents {
     }
 
     /** Whether the class or a superclass overrides {@code equals}. */
-    public static boolean hasEquals(Class<?> type) {
+    static boolean hasEquals(Class<?> type) {
         return Arrays.stream(type.getMethods())
                 .noneMatch(method -> method.getName().equals("equals") && method.getDeclaringClass() == Object.class);
     }

@@ -28,8 +28,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param type the highest version of the class and its supertypes
  * @param constants the versions of enum constants, by name
+ * @param object null unless the class is a Kotlin {@code object}, whose values need the same hook in Jackson
  */
-record Versions(int type, Map<String, Integer> constants) {
+record Versions(
+        int type, Map<String, Integer> constants, @Nullable KotlinObject object) {
     static final Set<Class<?>> OPTIONALS =
             Set.of(Optional.class, OptionalInt.class, OptionalLong.class, OptionalDouble.class);
 
@@ -43,12 +45,12 @@ record Versions(int type, Map<String, Integer> constants) {
                 constants.put(field.getName(), value(field.getAnnotation(Since.class)));
             }
         }
-        return new Versions(highest(type), constants);
+        return new Versions(highest(type), constants, KotlinObject.of(type));
     }
 
     /** The same version for every value, as for a field with {@code Since}. */
     static Versions fixed(int version) {
-        return new Versions(version, Map.of());
+        return new Versions(version, Map.of(), null);
     }
 
     private static int highest(@Nullable Class<?> type) {
@@ -111,10 +113,14 @@ record Versions(int type, Map<String, Integer> constants) {
     }
 
     boolean isEmpty() {
-        return type == 0 && constants.isEmpty();
+        return type == 0 && constants.isEmpty() && object == null;
     }
 
-    /** Tells the current {@link DecodingContext}, if any, which application version a decoded value needs. */
+    /**
+     * Tells the current {@link DecodingContext}, if any, which application version a decoded value needs. Returns the
+     * value, or the singleton of a Kotlin {@code object}.
+     */
+    @SuppressWarnings("unchecked") // the singleton has the class of the value
     <T extends @Nullable Object> T note(T value) {
         DecodingContext current = DecodingContext.current();
         if (current != null) {
@@ -123,6 +129,6 @@ record Versions(int type, Map<String, Integer> constants) {
                 current.needs(constants.getOrDefault(constant.name(), 0));
             }
         }
-        return value;
+        return object == null || value == null ? value : (T) object.replace(value);
     }
 }

@@ -58,26 +58,16 @@ class KotlinIT {
         assertThat(printed)
                 .containsPattern("Deposit: .*IllegalArgumentException.*Jackson cannot")
                 .containsPattern("Block: .*would lose the value of Block.blocked");
-        assertRefusesComparedObject(printed);
     }
 
     @Test
     void moduleOfJackson2ReadsAllDataClasses() throws Exception {
-        String printed = run("module2", JACKSON_3);
-
-        assertThat(printed).contains(CLASSES);
-        assertRefusesComparedObject(printed);
+        assertThat(run("module2", JACKSON_3)).contains(CLASSES);
     }
 
     @Test
-    void moduleOfJackson3AlsoKeepsSingletons() throws Exception {
-        assertThat(run("module3", JACKSON_2)).contains(CLASSES).contains("Compared: compared", "Batch: compared");
-    }
-
-    private static void assertRefusesComparedObject(String printed) {
-        assertThat(printed)
-                .containsPattern("Compared: .*InvalidRequestException.*data object Compared")
-                .containsPattern("Batch: .*InvalidRequestException.*data object Compared");
+    void moduleOfJackson3ReadsAllDataClasses() throws Exception {
+        assertThat(run("module3", JACKSON_2)).contains(CLASSES);
     }
 
     /** Also checks the commands that work with every codec. */
@@ -97,7 +87,11 @@ class KotlinIT {
                         "Stored: Stored(account=a, isBlocked=true)",
                         "Marked: Marked(isBlocked=true)",
                         "Computed: Computed(amount=500)",
+                        "Compared: compared",
+                        "Batch: compared",
                         "Tested: tested",
+                        "Urgent: urgent",
+                        "Sized: 5",
                         "Close: closed");
         return outcome.printed();
     }
