@@ -3,8 +3,8 @@ package io.raftkit.shapes;
 import java.util.function.Supplier;
 
 /**
- * Marks a thread that decodes a stored value without a recorded schema, so that codecs look for renamed fields. It is
- * thread-local, so that it reaches a JSON codec inside an application's own codec.
+ * Marks a thread that decodes a stored value, a result or an event. These have no recorded schema, so codecs look for
+ * renamed fields. It is thread-local, so that it reaches a JSON codec inside an application's own codec.
  */
 public final class StoredScope {
     private static final ThreadLocal<Boolean> ENTERED = ThreadLocal.withInitial(() -> false);

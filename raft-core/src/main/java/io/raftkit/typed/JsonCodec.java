@@ -33,6 +33,10 @@ import java.lang.reflect.Type;
  * Outside commands, it is also ignored if your mapper or {@code ignoreUnknown = true} says so. While a node restores a
  * snapshot, it is also ignored if it is empty or the snapshot is of an earlier version, unless it looks renamed.
  *
+ * <p>With any mapper, a client refuses a result, answer or event in which a field looks renamed: a record has an
+ * unknown field whose value is not null, zero, false or empty, and lacks a known field of the same JSON type. A known
+ * field does not count if it has {@link Since} or is omitted when null, because the node may just have left it unset.
+ *
  * <p>{@link #check} rejects a fraction such as 5.99 in an integer field, whereas {@link #decode} truncates it. When
  * called while a node applies a command, {@code check} accepts the fraction too.
  *
@@ -49,7 +53,11 @@ import java.lang.reflect.Type;
  *   <li>A class with getters, but no field that Jackson can set: {@link #encode} refuses values that come back changed.
  *   <li>A class with a field that Jackson does not read back, such as {@code isBlocked} with only the getter {@code
  *       isBlocked()}: a new command that would lose its value is refused. Put {@code @JsonProperty} on the field.
- *       Queries, results and snapshots are not checked, nor are subtypes that the mapper cannot list.
+ *       The queries of a {@link TypedClient} are checked too. Results, snapshots and other values are not, nor are
+ *       subtypes that the mapper cannot list.
+ *   <li>A private field without a getter, likewise, if it holds data while a decoded copy keeps the initial value.
+ *       A field is exempt if it is transient, has a Jackson annotation or "cache" in its name, is ignored by
+ *       {@code equals}, is computed by a getter or a method of its name, or only indexes values of other fields.
  *   <li>A {@code BitSet} with bits in a command: use {@code long[]}. Elsewhere it keeps its bits.
  *   <li>A key of a map that cannot be created from a string: use a list of records, or give the key a {@code
  *       @JsonValue} and a constructor that takes it. A key with such a constructor, but with neither {@code @JsonValue}
@@ -65,8 +73,6 @@ import java.lang.reflect.Type;
  *       type of number that fits. Declare the exact type.
  *   <li>{@code ConcurrentMap}, {@code Hashtable} and other maps without an order come back in the order of hash codes,
  *       which for enums differs between nodes. Declare them as {@code Map}.
- *   <li>A private field without a getter is not written. A command is refused for that only if the field is final
- *       and {@code equals} shows the loss. Use a record.
  *   <li>A subclass of a class that is not abstract comes back as the declared class, to which its fields are unknown.
  *       Make that class abstract and sealed.
  * </ul>
@@ -108,11 +114,9 @@ import java.lang.reflect.Type;
  * <h2>Kotlin</h2>
  *
  * <p>Without {@code jackson-module-kotlin}, a data class needs {@code @JvmRecord} or a default for every property; in
- * the second case, a property such as {@code isBlocked} also needs {@code @field:JsonProperty}. Avoid a plain
- * {@code object}: Jackson may decode it as a second instance, which matches {@code is Reset ->} but not
- * {@code Reset ->}. A node refuses such a command if the state machine's own class uses only the second form. The check
- * cannot see a {@code when} in another class. If that {@code when} throws, the nodes stop until you change the
- * {@code object} to a {@code data object}.
+ * the second case, a property such as {@code isBlocked} also needs {@code @field:JsonProperty}. An {@code object} is
+ * decoded as its singleton. If it inherits a {@code var}, or a property whose value differs between instances, it is
+ * decoded as a second instance that holds the sent values: match it with {@code is}, or make it a {@code data object}.
  */
 public final class JsonCodec<T> implements Codec<T> {
     // This class must load, and its callers must compile, with only one Jackson version on the class path. So it only

@@ -1,6 +1,8 @@
 package io.raftkit.typed;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.shapes.StoredScope;
+import io.raftkit.typed.json.EncodingMode;
 import java.util.function.Function;
 
 /**
@@ -15,13 +17,17 @@ import java.util.function.Function;
  * }</pre>
  */
 public record Queries<Q, A>(Codec<Q> queries, Codec<A> answers) {
+    Bytes encode(Q query) {
+        return EncodingMode.QUERY.run(() -> queries.encode(query));
+    }
+
     Q query(Bytes encoded) {
         return decodeOrLegacy(queries, queries::decode, encoded);
     }
 
-    /** Decodes a query result, ignoring fields that a later application version has added. */
+    /** Decodes a result, ignoring fields that a later application version has added, unless they look renamed. */
     A answer(Bytes encoded) {
-        return decodeOrLegacy(answers, answers::decodeEarlier, Answers.result(encoded));
+        return StoredScope.read(() -> decodeOrLegacy(answers, answers::decodeEarlier, Answers.result(encoded)));
     }
 
     /**

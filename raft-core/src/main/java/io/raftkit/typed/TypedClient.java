@@ -6,6 +6,7 @@ import io.raftkit.RaftAccess;
 import io.raftkit.Session;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Published;
+import io.raftkit.shapes.StoredScope;
 import io.raftkit.spi.RequestFuture;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -139,7 +140,7 @@ public final class TypedClient<C, Q, R> implements AutoCloseable {
 
     /** Like {@link #query(Queries, Object)}, with the given consistency. */
     public <P, A> CompletableFuture<A> query(Queries<P, A> queries, P query, Consistency consistency) {
-        return RequestFuture.map(access.query(queries.queries().encode(query), consistency), queries::answer);
+        return RequestFuture.map(access.query(queries.encode(query), consistency), queries::answer);
     }
 
     /** Queries the state, and also returns its log index. Pass the index to {@link #events} to follow later changes. */
@@ -150,7 +151,7 @@ public final class TypedClient<C, Q, R> implements AutoCloseable {
     /** Like {@link #read(Object, Consistency)}, with separate query codecs. */
     public <P, A> CompletableFuture<Indexed<A>> read(Queries<P, A> queries, P query, Consistency consistency) {
         return RequestFuture.map(
-                access.read(queries.queries().encode(query), consistency),
+                access.read(queries.encode(query), consistency),
                 applied -> new Indexed<>(applied.index(), queries.answer(applied.result())));
     }
 
@@ -172,8 +173,9 @@ public final class TypedClient<C, Q, R> implements AutoCloseable {
         long index = 0;
         for (Published entry : published) {
             try {
-                // decodeEarlier ignores fields that a later version has added.
-                events.addAll(entry.events().stream().map(codec::decodeEarlier).toList());
+                // decodeEarlier ignores fields that a later version has added, unless they look renamed.
+                events.addAll(StoredScope.read(
+                        () -> entry.events().stream().map(codec::decodeEarlier).toList()));
                 index = entry.index();
             } catch (RuntimeException e) {
                 if (index > 0) {

@@ -2,6 +2,7 @@ package io.raftkit.typed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
@@ -9,8 +10,12 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import io.raftkit.RaftNode;
+import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
 import io.raftkit.shapes.StoredScope;
+import io.raftkit.spi.StateMachine;
+import io.raftkit.spi.StateMachine.ApplyContext;
 import java.math.BigDecimal;
 import java.net.URI;
 import java.time.DayOfWeek;
@@ -31,13 +36,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Values that another release has stored in a map, without a schema. */
+/** Results, events and the values of maps that another release has written, without a schema. */
 class RenamedFieldsTest {
     private static final String LIMIT = "{'limit':500}";
 
     record Box<T>(T now) {}
 
     record Renamed(int max) {}
+
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    record Tolerant(int max) {}
 
     record Aliased(@JsonAlias("limit") int max) {}
 
@@ -169,8 +177,60 @@ class RenamedFieldsTest {
 
     @ParameterizedTest
     @EnumSource
-    void resultsAndEventsAreNotChecked(Flavour flavour) {
-        assertThat(flavour.of(Renamed.class).decodeEarlier(bytes(LIMIT))).isEqualTo(new Renamed(0));
+    void aRenamedFieldOfAResultIsRefusedHoweverLenientTheCodec(Flavour flavour) {
+        Codec<Tolerant> tolerant = flavour.of(Tolerant.class);
+        for (Codec<?> codec : List.of(
+                flavour.of(Renamed.class),
+                tolerant,
+                Codec.of(tolerant::encode, tolerant::decode),
+                Codec.of(tolerant::encode, tolerant::decodeLegacy))) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> result(codec, LIMIT))
+                    .withMessageContainingAll(".limit", "max", "@JsonAlias");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aResultMayGainOrLoseAField(Flavour flavour) {
+        assertThat(result(flavour.of(Renamed.class), "{'max':1,'limit':500}")).isEqualTo(new Renamed(1));
+        assertThat(result(flavour.of(Tolerant.class), "{'max':1,'limit':500}")).isEqualTo(new Tolerant(1));
+        assertThat(result(flavour.of(Renamed.class), "{}")).isEqualTo(new Renamed(0));
+        assertThat(result(flavour.of(Renamed.class), "{'added':'text'}")).isEqualTo(new Renamed(0));
+        assertThat(result(flavour.of(Later.class), LIMIT)).isEqualTo(new Later(0));
+        assertThat(result(flavour.of(Sparse.class), LIMIT)).isEqualTo(new Sparse(null));
+        assertThat(result(flavour.of(Aliased.class), LIMIT)).isEqualTo(new Aliased(500));
+        assertThat(result(flavour.of(Replaced.class), LIMIT)).isEqualTo(new Replaced(0));
+    }
+
+    private static <T> T result(Codec<T> codec, String json) {
+        return new Protocol<>(Codec.TEXT, Codec.TEXT, codec).result(Answers.done(bytes(json)));
+    }
+
+    @Test
+    void aRenamedFieldOfAnEventStopsTheFeed() {
+        StateMachine publisher = Ledger.protocol(Codec.TEXT).stateMachine(new Ledger<>(any -> 0) {
+            @Override
+            public Long apply(ApplyContext context, String command) {
+                context.publish(bytes(command));
+                return 0L;
+            }
+        });
+        try (VirtualCluster cluster = new VirtualCluster()) {
+            RaftNode node = cluster.start(
+                    "n1",
+                    builder -> builder.members(List.of(VirtualCluster.endpoint("n1")))
+                            .stateMachine(publisher));
+            var client = Ledger.protocol(Codec.TEXT).client(node);
+            cluster.get(client.propose("{'max':1,'limit':500}"));
+            cluster.get(client.propose(LIMIT));
+
+            Indexed<List<Renamed>> first = cluster.get(client.events(0, JsonCodec.of(Renamed.class)));
+
+            assertThat(first.value()).containsExactly(new Renamed(1));
+            assertThatThrownBy(() -> cluster.get(client.events(first.index(), JsonCodec.of(Renamed.class))))
+                    .hasMessageContainingAll("an event of entry", "Renamed.limit");
+        }
     }
 
     @ParameterizedTest

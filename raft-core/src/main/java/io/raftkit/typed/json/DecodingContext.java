@@ -16,6 +16,7 @@ final class DecodingContext {
     private final Function<Class<?>, Set<String>> written;
     private final BiPredicate<Class<?>, String> ignores;
     private int version;
+    private boolean hasSkipped;
 
     /** {@code written} returns the JSON field names that the mapper without {@link Additions} writes for a class. */
     DecodingContext(Function<Class<?>, Set<String>> written, BiPredicate<Class<?>, String> ignores) {
@@ -64,6 +65,12 @@ final class DecodingContext {
         if (!ignores.test(type, name)) {
             throw new IllegalArgumentException(type.getSimpleName() + " has no field \"" + name + "\"");
         }
+        hasSkipped = true;
+    }
+
+    /** Whether an unknown field with a value was skipped. */
+    boolean hasSkipped() {
+        return hasSkipped;
     }
 
     void needs(int needed) {

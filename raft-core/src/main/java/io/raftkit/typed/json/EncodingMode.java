@@ -6,12 +6,14 @@ import java.util.function.Supplier;
 /** The kind of value that a thread is encoding. Thread-local, so that it reaches JSON codecs inside other codecs. */
 public enum EncodingMode {
     /**
-     * A value that is neither a {@link #COMMAND} nor an {@link #EARLIER_RESULT}. Encoded as in release 0.3.0 unless
-     * that loses data, because stores compare encoded bytes.
+     * A value that has none of the other modes. Encoded as in release 0.3.0 unless that loses data, because stores
+     * compare encoded bytes.
      */
     VALUE,
     /** A command. Empty fields marked with {@code Since} are omitted, so that earlier versions can read it. */
     COMMAND,
+    /** A query. Encoded like a {@link #VALUE}, but refused like a command if it would lose a field. */
+    QUERY,
     /**
      * The result of a command that was appended below feature level 3. Encoded exactly as in release 0.3.0, because
      * nodes of that release may compare their results with this node's.

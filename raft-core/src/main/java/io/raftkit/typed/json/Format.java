@@ -46,10 +46,10 @@ final class Format<T> {
     private @Nullable Schema schema;
 
     /**
-     * A value, the application version that it needs, and whether the format that read it has
-     * {@link Additions#isStrict} set.
+     * A value, the application version that it needs, whether the format that read it has {@link Additions#isStrict}
+     * set, and whether it may have skipped an unknown field.
      */
-    record Read<T>(T value, int version, boolean isStrict) {}
+    record Read<T>(T value, int version, boolean isStrict, boolean mayHaveSkipped) {}
 
     Format(Type type, Mapper legacy, Additions additions, boolean isStandard) {
         this.type = type;
@@ -100,11 +100,13 @@ final class Format<T> {
     }
 
     /**
-     * Rejects a new command that would lose a field. Skipped inside {@code apply}, where all RaftKit releases must
-     * behave identically.
+     * Rejects a new command or query that would lose a field. Skipped inside {@code apply}, where all RaftKit releases
+     * must behave identically.
      */
     void refuseToSendLosses(T value, Bytes encoded) {
-        if (roundTrip.mayLose(value) && EncodingMode.COMMAND.isCurrent() && !ApplyScope.isEntered()) {
+        if (roundTrip.mayLose(value)
+                && (EncodingMode.COMMAND.isCurrent() || EncodingMode.QUERY.isCurrent())
+                && !ApplyScope.isEntered()) {
             roundTrip.checkSent(value, encoded, () -> read(encoded, false).value());
         }
     }
@@ -274,7 +276,7 @@ final class Format<T> {
         try {
             DecodingContext reading = new DecodingContext(this::writtenNames, ignores);
             T value = present(reading.read(mapper, type, encoded));
-            return new Read<>(value, reading.version(), isStrict);
+            return new Read<>(value, reading.version(), isStrict, !isStrict || reading.hasSkipped());
         } catch (JsonFailure e) {
             throw unreadable(e.getMessage(), e.getCause());
         }

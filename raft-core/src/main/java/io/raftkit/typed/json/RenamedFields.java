@@ -9,9 +9,9 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * Finds renamed fields in a stored value that has no recorded schema. A field looks renamed if it is unknown, its value
- * is not null, zero, false or empty, and its record lacks a known field of the same JSON type. A missing field that the
- * codec omits while it is unset is no evidence, because the writer may have known it.
+ * Finds renamed fields in a result, an event or a stored value, which have no recorded schema. A field looks renamed if
+ * it is unknown, its value is not null, zero, false or empty, and its record lacks a known field of the same JSON type.
+ * A missing field that the codec omits while it is unset is no evidence, because the writer may have known it.
  */
 final class RenamedFields {
     private static final Pattern ZERO = Pattern.compile("-?[0.]+([eE].*)?");
@@ -38,9 +38,9 @@ final class RenamedFields {
                     .filter(name -> isWritten(format, rewritten, field.owner(), name))
                     .toList();
             if (!successors.isEmpty()) {
-                throw new IllegalArgumentException("the stored value has the unknown field " + field.place()
+                throw new IllegalArgumentException("the value has the unknown field " + field.place()
                         + ", and lacks " + String.join(", ", successors) + ". If the field was renamed, put"
-                        + " @JsonAlias(\"" + field.name() + "\") on the new field. Otherwise put"
+                        + " @JsonAlias(\"" + field.name() + "\") on the field that replaces it. Otherwise put"
                         + " @JsonIgnoreProperties(\"" + field.name() + "\") on "
                         + field.owner().name());
             }

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Rejects a new command if encoding loses one of its {@link UnmappedFields}. Never used for committed commands. */
+/** Rejects a new command or query if encoding loses one of its {@link UnmappedFields}. Never used in {@code apply}. */
 final class RoundTrip {
     private final Type type;
     private final Mapper mapper;
@@ -59,6 +59,10 @@ final class RoundTrip {
                             .flatMap(each -> lossByEquals(each, command, copy, reader.get()))
                             .findFirst());
         });
+        // A search of its own, because a getter of the copy may fail for lack of such a field.
+        if (classes.stream().anyMatch(each -> !each.hidden().isEmpty())) {
+            refuse(() -> lossOfHiddenField(command, reader.get()));
+        }
     }
 
     private static void refuse(Callable<Optional<String>> search) {
@@ -115,6 +119,15 @@ final class RoundTrip {
                 .filter(field -> values(field, copies).equals(values(field, others)))
                 .filter(field -> !values(field, copies).equals(values(field, sent)))
                 .map(field -> type.loss(field.getName()));
+    }
+
+    private Optional<String> lossOfHiddenField(Object command, Object copy) {
+        return classes.stream()
+                .flatMap(type -> type.hidden().stream()
+                        .filter(field ->
+                                HiddenFields.isDropped(field, instances(type, command), instances(type, copy), copy))
+                        .map(field -> type.loss(field.getName())))
+                .findFirst();
     }
 
     private static Set<Optional<Object>> values(Field field, List<Object> owners) {

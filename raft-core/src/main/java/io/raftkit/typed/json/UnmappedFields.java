@@ -21,9 +21,15 @@ import java.util.stream.Stream;
  * @param unread the names that Jackson writes but does not read, such as {@code blocked} for {@code isBlocked()}
  * @param stored the names in {@code unread} that match an unmapped field, and so are not computed values
  * @param compared the fields on which {@code equals} may depend
+ * @param hidden the fields for {@link HiddenFields} to examine
  */
 record UnmappedFields(
-        Class<?> owner, List<Field> fields, Set<String> unread, Set<String> stored, List<Field> compared) {
+        Class<?> owner,
+        List<Field> fields,
+        Set<String> unread,
+        Set<String> stored,
+        List<Field> compared,
+        List<Field> hidden) {
     /**
      * Finds the unmapped fields of a class; empty if there are none, or if a round trip could not detect their loss.
      */
@@ -50,9 +56,12 @@ record UnmappedFields(
         List<Field> compared = fields.stream()
                 .filter(field -> isComparable && Modifier.isFinal(field.getModifiers()))
                 .toList();
-        return fields.isEmpty() || (unread.isEmpty() && compared.isEmpty())
+        List<Field> hidden = fields.stream()
+                .filter(field -> HiddenFields.mayHoldData(shape.raw(), field))
+                .toList();
+        return fields.isEmpty() || (unread.isEmpty() && compared.isEmpty() && hidden.isEmpty())
                 ? Optional.empty()
-                : Optional.of(new UnmappedFields(shape.raw(), fields, unread, stored, compared));
+                : Optional.of(new UnmappedFields(shape.raw(), fields, unread, stored, compared, hidden));
     }
 
     private static boolean isNameOf(Field field, String name) {
@@ -66,8 +75,9 @@ record UnmappedFields(
     }
 
     String loss(String name) {
-        return "the command would lose the value of " + owner.getSimpleName() + "." + name
+        return "the JSON would lose the value of " + owner.getSimpleName() + "." + name
                 + ", which Jackson does not read back. Put @JsonProperty on its field (in Kotlin,"
-                + " @field:JsonProperty), or use a record. If the state machine does not need it, use @JsonIgnore";
+                + " @field:JsonProperty), or use a record. If the state machine does not need it, use @JsonIgnore"
+                + " or transient";
     }
 }
