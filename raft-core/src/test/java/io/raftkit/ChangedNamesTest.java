@@ -7,9 +7,12 @@ import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.ResultLostException;
 import io.raftkit.fixtures.Text;
 import io.raftkit.fixtures.VirtualCluster;
+import io.raftkit.fixtures.VirtualHosts;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
+import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.typed.Codec;
 import io.raftkit.typed.JsonCodec;
@@ -32,7 +35,7 @@ class ChangedNamesTest {
     private final VirtualCluster cluster = new VirtualCluster();
     private int features = Levels.REVISED_RULES;
 
-    /** Forwards only the methods that state machines have always had. */
+    /** Does not say what it wraps. */
     private record Hiding(StateMachine inner) implements StateMachine {
         @Override
         public Bytes apply(ApplyContext context, Bytes command) {
@@ -52,6 +55,11 @@ class ChangedNamesTest {
         @Override
         public void restore(InputStream source) throws IOException {
             inner.restore(source);
+        }
+
+        @Override
+        public void sessionEnded(ApplyContext context, long session) {
+            inner.sessionEnded(context, session);
         }
     }
 
@@ -287,6 +295,111 @@ class ChangedNamesTest {
 
         write(machine("n1", "b"), "{\"text\":\"3\"}");
         IDS.forEach(id -> assertThat(read(machine(id, "b"))).endsWith("123"));
+    }
+
+    private void assertRefused(String id, StateMachine machine, String reason) {
+        assertThatThrownBy(() -> start(id, machine, 2)).hasMessageContaining(reason);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 0", "true, 0", "false, 1", "true, 1"})
+    void aStartWithAnotherOrderOrOtherNamesIsRefused(boolean hasSnapshot, int since) {
+        features = Levels.NEWEST;
+        startAll(() -> named("a", "b", since));
+        if (hasSnapshot) {
+            cluster.get(cluster.node("n1").snapshot());
+        }
+        cluster.stop("n1");
+
+        assertRefused("n1", named("b", "a", since), "the first state machine is a in the cluster's data, but b");
+        assertRefused("n1", named("a", "c", since), "has a state machine b, and this server has c instead");
+
+        start("n1", named("a", "b", since), 1);
+        cluster.pass(Duration.ofSeconds(3));
+        assertAllHave("x");
+    }
+
+    @Test
+    void aNewMemberWithAnotherOrderStops() {
+        features = Levels.NEWEST;
+        startAll(() -> named("a", "b", 0));
+
+        RaftNode added = cluster.start(
+                "n4", node -> node.stateMachine(named("b", "a", 0)).applicationVersion(1));
+        Member member = new Member(NodeId.of("n4"), "memory:n4", added.incarnation());
+        var unused = cluster.leader().administration().changeMembers(members -> members.with(member));
+        cluster.pass(Duration.ofSeconds(10));
+
+        assertStopped("n4", "the first state machine is a");
+    }
+
+    @Test
+    void aHostRefusesAGroupWithAnotherOrder() {
+        VirtualHosts hosts = new VirtualHosts();
+        RaftHost host = hosts.start("n1", group -> group.stateMachine(named("a", "b", 0)));
+        hosts.create("g", "n1");
+        hosts.write("g", "x");
+        hosts.write("g", "y");
+        host.close();
+
+        RaftHost changed = hosts.start("n1", group -> group.stateMachine(named("b", "a", 0)));
+
+        assertThat(changed.nodes()).isEmpty();
+        assertThat(changed.risks().toString()).contains("the first state machine is a");
+    }
+
+    @Test
+    void bothBuildsStartDuringAReplacementAndNoVersionIsHeld() {
+        features = Levels.NEWEST;
+        Supplier<StateMachine> replaced = () -> named("a", "c", 0).removed("b");
+        startAll(() -> named("a", "b", 0));
+
+        for (StateMachine machine : List.of(
+                replaced.get(),
+                named("a", "b", 0),
+                replaced.get(),
+                named("a", "c", 0).and("d", new Text()))) {
+            cluster.stop("n1");
+            start("n1", machine, 1);
+            cluster.pass(Duration.ofSeconds(3));
+
+            assertAllHave("x");
+            assertThat(cluster.node("n1").risks()).map(Risk::kind).doesNotContain(Risk.Kind.VERSION_HELD);
+        }
+    }
+
+    @Test
+    void aLaterVersionMayAddAStateMachineAndOmitAnother() {
+        features = Levels.NEWEST;
+        startAll(() -> named("a", "b", 0));
+
+        IDS.forEach(id -> restart(id, named("a", "c", 2)));
+        IDS.forEach(id -> restart(id, named("a", "c", 2)));
+        cluster.stop("n1");
+
+        assertRefused("n1", named("a", "d", 2), "has a state machine b and c, and this server has d instead");
+    }
+
+    @Test
+    void restoredByNameAcceptsAnotherFirstForGood() {
+        features = Levels.NEWEST;
+        startAll(() -> named("a", "b", 0));
+
+        restart("n1", named("b", "a", 0).restoredByName());
+        restart("n1", named("b", "a", 0));
+        restart("n2", named("a", "b", 0));
+
+        IDS.forEach(id -> assertThat(cluster.node(id).failure()).isEmpty());
+    }
+
+    @Test
+    void aSnapshotRevealsTheRenameOfAStateMachineWithAVersion() {
+        startAll(() -> named("a", "b", 1));
+        write(machine("n1", "b"), "y");
+
+        snapshotAndRestart("n1", named("a", "c", 1));
+
+        assertStopped("n1", "has a state machine b, and this server has c instead");
     }
 
     @Test

@@ -60,6 +60,10 @@ public final class AbsentMachines implements RiskSource {
         return parts.containsKey(address) || isRemoved.test(address);
     }
 
+    boolean isRemoved(MachinePrefix address) {
+        return isRemoved.test(address);
+    }
+
     void namesAreChecked() {
         areNamesChecked = true;
     }

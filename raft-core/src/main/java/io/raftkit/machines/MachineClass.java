@@ -29,6 +29,9 @@ record MachineClass(Set<String> optional, Set<String> inherited, Set<String> ove
     private static final Pattern SHIPPED_WRAPPERS =
             Pattern.compile("io\\.raftkit\\.(StateMachines|spi\\.ForwardingStateMachine|testkit\\..*)");
 
+    /** Follows the name of the enclosing class in the name of a lambda's class. */
+    private static final Pattern LAMBDA = Pattern.compile("\\$\\$Lambda");
+
     private static final Set<String> PACKAGES = Set.of("io.raftkit.spi", "io.raftkit.typed");
 
     private static final ClassValue<MachineClass> CACHE = new ClassValue<>() {
@@ -83,6 +86,38 @@ record MachineClass(Set<String> optional, Set<String> inherited, Set<String> ove
         return type.isInterface()
                 && TimerSource.class.isAssignableFrom(type)
                 && PACKAGES.contains(type.getPackageName());
+    }
+
+    /**
+     * The class of the capture that a state machine returns, typed or not. Empty if it cannot capture its state now.
+     */
+    static Optional<Class<?>> captureOf(Object machine) {
+        Optional<Method> method = supertypesOf(machine.getClass())
+                .filter(MachineClass::isMachineInterface)
+                .flatMap(each -> Stream.of(each.getMethods()))
+                .filter(each -> each.getName().equals("capture"))
+                .findFirst();
+        if (method.isEmpty()) {
+            return Optional.empty();
+        }
+        try (StateMachine.Capture capture = (StateMachine.Capture) method.get().invoke(machine)) {
+            return Optional.of(capture.getClass());
+        } catch (ReflectiveOperationException | RuntimeException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Whether this class of captures is defined by a state machine, or by an object in its fields that is none. */
+    static boolean defines(Object machine, Class<?> capture) {
+        Class<?> enclosing = capture.getEnclosingClass();
+        String origin = enclosing == null ? LAMBDA.split(capture.getName(), 2)[0] : enclosing.getName();
+        boolean isOfStore = capture.getPackageName().startsWith("io.raftkit.storage.");
+        return Stream.concat(
+                        Stream.of(machine),
+                        fieldsOf(machine, Object.class).stream().filter(value -> !(value instanceof TimerSource)))
+                .flatMap(owner -> Stream.concat(Stream.of(owner.getClass()), supertypesOf(owner.getClass())))
+                .anyMatch(type -> type.getName().equals(origin)
+                        || (isOfStore && type.getPackageName().equals(capture.getPackageName())));
     }
 
     /** The values of an object's accessible instance fields that are declared with this type or a subtype. */

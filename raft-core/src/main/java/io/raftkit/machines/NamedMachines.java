@@ -62,6 +62,24 @@ public final class NamedMachines extends AbstractList<StateMachine> implements R
         return named;
     }
 
+    /** The names of the state machines that an application version has, beginning with the first. */
+    public List<String> namesActiveIn(int applicationVersion) {
+        return parts.stream()
+                .filter(part -> part.since() <= applicationVersion)
+                .map(part -> part.address().name())
+                .toList();
+    }
+
+    /** Whether the application has declared that the state machine with this name is gone. */
+    public boolean isRemoved(String name) {
+        return absent.isRemoved(MachinePrefix.of(name));
+    }
+
+    /** Whether the application accepts other names and another order. Every name then counts as removed. */
+    public boolean isRestoredByName() {
+        return absent.isRemoved(parts.get(0).address());
+    }
+
     /**
      * Records that nodes check the state machine's name in each command, and refuse an unknown name before the command
      * reaches the log.

@@ -21,10 +21,11 @@ import java.util.OptionalInt;
  * #wrappedStateMachines}, so the wrapper need not implement those interfaces.
  *
  * <p>A wrapper that implements only the required methods of {@code StateMachine} disables schema checks, timers and the
- * other optional methods. From its first start, the node reports a {@code SETUP} risk that names the wrapper and the
- * methods that the inner state machine needs. To omit a method on purpose, override it. This check finds an inner state
- * machine that the wrapper holds in a field. It cannot look into a collection, a lambda, a proxy, or a package that
- * your module does not open.
+ * other optional methods. A node refuses to start with a wrapper that omits {@link #nextTimer} or {@link #sessionEnded}
+ * although the inner state machine needs it. A state machine counts as such a wrapper if it returns the inner one from
+ * {@link #wrappedStateMachines}, or holds it in a field and returns its capture. For any other omission towards a state
+ * machine in a field, the node reports a {@code SETUP} risk. To omit a method on purpose, override it. These checks
+ * cannot look into a collection, a lambda, a proxy, or a package that your module does not open.
  *
  * <p>If a wrapper did not delegate {@code sessionEnded} before, delegating it changes how the log is applied. In an
  * existing cluster, guard the new call with an application version.

@@ -8,6 +8,7 @@ import io.raftkit.StateMachines;
 import io.raftkit.fixtures.Alarms;
 import io.raftkit.fixtures.Echo;
 import io.raftkit.fixtures.Text;
+import io.raftkit.fixtures.VirtualHosts;
 import io.raftkit.machines.MachineStack;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Risk;
@@ -140,6 +141,65 @@ class WrappedMachinesTest extends DepositVersions {
                 .singleElement()
                 .asString()
                 .contains("Minimal must pass on nextTimer(), sessionEnded(), wrappedStateMachines().");
+    }
+
+    private static void check(StateMachine machine) {
+        MachineStack.of(machine).requireCompleteWrappers();
+    }
+
+    @Test
+    void wrapperThatLosesTimersOrEndsOfSessionsIsRefused() {
+        assertThatThrownBy(() -> cluster.start("n1", node -> node.stateMachine(new Minimal(new Alarms()))))
+                .hasMessageContainingAll("Minimal must pass on nextTimer()", "extend ForwardingStateMachine");
+        assertThatThrownBy(() -> check(new Minimal(new Complete(new Text()))))
+                .hasMessageContaining("must pass on sessionEnded()");
+        assertThatThrownBy(() -> check(StateMachines.of("a", new Echo()).and("b", new Minimal(new Alarms()))))
+                .hasMessageContaining("must pass on nextTimer()");
+    }
+
+    @Test
+    void hostRefusesAWrapperThatLosesTimers() {
+        VirtualHosts hosts = new VirtualHosts();
+        hosts.start("n1", group -> group.stateMachine(new Minimal(new Alarms())));
+
+        assertThatThrownBy(() -> hosts.create("g", "n1")).hasMessageContaining("must pass on nextTimer()");
+    }
+
+    @Test
+    void declaredWrapperIsRefusedWhateverItsCapture() {
+        Alarms inner = new Alarms();
+        StateMachine declaring = new Text() {
+            @Override
+            public List<?> wrappedStateMachines() {
+                return List.of(inner);
+            }
+        };
+
+        assertThatThrownBy(() -> check(declaring)).hasMessageContaining("must pass on nextTimer()");
+    }
+
+    @Test
+    void stateMachineThatHoldsAnotherForItsOwnUseIsAccepted() {
+        StateMachine calculator = new Minimal(new Alarms());
+        Alarms part = new Alarms();
+
+        check(new Text() {
+            @Override
+            public Bytes query(Bytes query) {
+                return calculator.query(query);
+            }
+        });
+        check(new Text() {
+            @Override
+            public Capture capture() {
+                Capture own = super.capture();
+                Capture ofPart = part.capture();
+                return target -> {
+                    ofPart.writeTo(target);
+                    own.writeTo(target);
+                };
+            }
+        });
     }
 
     @Test

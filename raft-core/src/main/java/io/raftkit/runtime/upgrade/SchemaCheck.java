@@ -45,13 +45,15 @@ public final class SchemaCheck {
     }
 
     /**
-     * Throws if this application's schemas conflict with those that are active at the end of the log, or cannot read
-     * the snapshot. Otherwise starts the rollout.
+     * Throws if this application's schemas or names of state machines conflict with those at the end of the log, or if
+     * it cannot read the snapshot. Otherwise starts the rollout.
      *
      * @param latest the last configuration in the log
      */
     public void run(StartingPoint start, Configuration latest) {
-        if (!schemas.areKnown() || !start.hasState() || latest.levels().features() < Levels.SHAPES) {
+        if (!(schemas.areKnown() || schemas.hasNames())
+                || !start.hasState()
+                || latest.levels().features() < Levels.SHAPES) {
             rollout.start(Declarations.NONE, latest);
             return;
         }
@@ -60,9 +62,15 @@ public final class SchemaCheck {
         Declarations last = snapshot == null
                 ? follow(first, latest, LogId.ZERO)
                 : follow(first, snapshot.metadata().configuration(), snapshot.lastIncluded());
+        schemas.requireSameNames(last);
+        if (!schemas.areKnown()) {
+            rollout.start(Declarations.NONE, latest);
+            return;
+        }
         // A backup contains the version declarations of its former cluster's members, which no longer apply.
         boolean areFormer = snapshot != null && isBackup(snapshot) && !isUsed;
-        rollout.requireCompatibleWith(areFormer ? new Declarations(last.inForce(), Map.of(), Set.of()) : last);
+        rollout.requireCompatibleWith(
+                areFormer ? new Declarations(last.inForce(), Map.of(), Set.of(), last.names()) : last);
         schemas.requireRestorable(first.inForce());
         rollout.start(last, latest);
     }

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,12 +31,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param inForce the active declaration; null until one is recorded
  * @param holders the members whose declaration waits for an operator's confirmation ({@code holdVersion})
+ * @param names the names of the state machines. They are stored where a node that does not record them ignores them:
+ *     in the log after the confirmation of an impossible version, and in a snapshot as a declaration of no member
  */
-public record Declarations(@Nullable Declaration inForce, Map<NodeId, Declaration> members, Set<NodeId> holders) {
-    public static final Declarations NONE = new Declarations(null, Map.of(), Set.of());
+public record Declarations(
+        @Nullable Declaration inForce, Map<NodeId, Declaration> members, Set<NodeId> holders, MachineNames names) {
+    public static final Declarations NONE = new Declarations(null, Map.of(), Set.of(), MachineNames.NONE);
 
     private static final byte DECLARE = 1;
     private static final byte CONFIRM = 2;
+    private static final int NO_VERSION = -1;
 
     /** The request by which a member replaces its declaration. */
     public static SessionRequest declaring(NodeId member, Declaration declaration, boolean isHeld) {
@@ -62,6 +67,24 @@ public record Declarations(@Nullable Declaration inForce, Map<NodeId, Declaratio
                 .array()));
     }
 
+    /** The request that adds names of state machines. */
+    public static SessionRequest naming(MachineNames names) {
+        ByteArrayOutputStream content = new ByteArrayOutputStream();
+        try (DataOutputStream target = new DataOutputStream(content)) {
+            target.writeByte(CONFIRM);
+            target.writeInt(NO_VERSION);
+            names.encode().writeTo(target);
+        } catch (IOException e) {
+            throw new IllegalStateException("writing to memory failed", e);
+        }
+        return new SessionRequest.Declare(Bytes.wrap(content.toByteArray()));
+    }
+
+    /** Whether any member has declared a version, now or earlier. */
+    public boolean hasVersions() {
+        return inForce != null || !members.isEmpty();
+    }
+
     /** Whether an entry can change the declarations. */
     public static boolean dependOn(LogEntry entry) {
         return entry.type() == EntryType.CONFIGURATION
@@ -75,12 +98,18 @@ public record Declarations(@Nullable Declaration inForce, Map<NodeId, Declaratio
         }
         Map<NodeId, Declaration> declared = new TreeMap<>(members);
         Set<NodeId> holding = new TreeSet<>(holders);
+        MachineNames named = names;
         if (entry.type() == EntryType.SESSION && SessionRequest.of(entry) instanceof SessionRequest.Declare request) {
             try (DataInputStream source = new DataInputStream(request.content().asInputStream())) {
                 if (source.readByte() == DECLARE) {
                     declare(source, declared, holding);
-                } else if (objectionTo(source.readInt(), configuration).isEmpty()) {
-                    holding.clear();
+                } else {
+                    int version = source.readInt();
+                    if (version == NO_VERSION && source.available() > 0) {
+                        named = names.plus(MachineNames.decode(Declaration.readFrom(source)));
+                    } else if (objectionTo(version, configuration).isEmpty()) {
+                        holding.clear();
+                    }
                 }
             } catch (IOException e) {
                 throw new UncheckedIOException("the declaration in entry " + entry.id() + " cannot be read", e);
@@ -89,7 +118,8 @@ public record Declarations(@Nullable Declaration inForce, Map<NodeId, Declaratio
         declared.keySet()
                 .removeIf(member -> !configuration.concerns(member) || isReplaced(member, before, configuration));
         holding.retainAll(declared.keySet());
-        return new Declarations(new Declarations(inForce, declared, holding).agreed(configuration), declared, holding);
+        Declaration agreed = new Declarations(inForce, declared, holding, named).agreed(configuration);
+        return new Declarations(agreed, declared, holding, named);
     }
 
     /** Whether the member was re-added with an empty disk. It must then catch up and declare its version again. */
@@ -170,7 +200,10 @@ public record Declarations(@Nullable Declaration inForce, Map<NodeId, Declaratio
     public void writeTo(DataOutputStream target) throws IOException {
         List<Declaration> distinct = Stream.concat(Stream.ofNullable(inForce), members.values().stream())
                 .distinct()
-                .toList();
+                .collect(Collectors.toCollection(ArrayList::new));
+        if (!names.equals(MachineNames.NONE)) {
+            distinct.add(names.encode());
+        }
         target.writeInt(distinct.size());
         for (Declaration declaration : distinct) {
             declaration.writeTo(target);
@@ -200,7 +233,11 @@ public record Declarations(@Nullable Declaration inForce, Map<NodeId, Declaratio
                     holders.add(member);
                 }
             }
-            return new Declarations(inForce, members, holders);
+            MachineNames names = distinct.stream()
+                    .filter(each -> each.version() < 0)
+                    .map(MachineNames::decode)
+                    .reduce(MachineNames.NONE, MachineNames::plus);
+            return new Declarations(inForce, members, holders, names);
         } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
             throw new IOException("the snapshot is damaged: its versions cannot be read", e);
         }

@@ -1,6 +1,7 @@
 package io.raftkit.runtime.version;
 
 import io.raftkit.error.InvalidRequestException;
+import io.raftkit.machines.NamedMachines;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
 import io.raftkit.runtime.node.NodeScope;
@@ -37,6 +38,7 @@ public final class LocalSchemas {
     }
 
     private final StateMachine machine;
+    private final @Nullable NamedMachines named;
     private final List<Layer> layers = new ArrayList<>();
     private final Declaration declaration;
     private @Nullable String setupRisk;
@@ -44,6 +46,7 @@ public final class LocalSchemas {
     @Inject
     LocalSchemas(ApplicationState application, NodeSettings settings, Peers peers) {
         this.machine = application.machine();
+        this.named = application.stack().named().stream().findFirst().orElse(null);
         Declaration whole = describe(application, settings.levels().application());
         int bytes =
                 Declarations.declaring(settings.self(), whole, false).encode().length();
@@ -59,6 +62,7 @@ public final class LocalSchemas {
     /** For a state machine that belongs to no node. */
     public LocalSchemas(ApplicationState application, int version) {
         this.machine = application.machine();
+        this.named = null;
         this.declaration = describe(application, version);
     }
 
@@ -94,6 +98,32 @@ public final class LocalSchemas {
     /** Whether any state machine provides schemas. */
     public boolean areKnown() {
         return !layers.isEmpty();
+    }
+
+    /** Whether the application has {@code StateMachines}. */
+    public boolean hasNames() {
+        return named != null;
+    }
+
+    /** The names of this application's active state machines, if the cluster has yet to record one of them. */
+    public Optional<MachineNames> unrecordedNames(Declarations declared, Levels levels) {
+        return named == null || levels.features() < Levels.SHAPES
+                ? Optional.empty()
+                : declared.names().additionOf(named, levels.application());
+    }
+
+    /** Throws an exception if this application has renamed a state machine, or put another one first. */
+    public void requireSameNames(Declarations declared) {
+        if (named == null) {
+            return;
+        }
+        Declaration inForce = declared.inForce();
+        MachineNames recorded = inForce != null && declared.names().equals(MachineNames.NONE)
+                ? MachineNames.besideSchemas(inForce)
+                : declared.names();
+        recorded.conflictWith(named).ifPresent(conflict -> {
+            throw new InvalidRequestException(conflict + ". Nothing is lost");
+        });
     }
 
     /**
