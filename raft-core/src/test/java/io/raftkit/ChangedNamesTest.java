@@ -13,6 +13,7 @@ import io.raftkit.model.Levels;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Risk;
+import io.raftkit.model.Suffrage;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.typed.Codec;
 import io.raftkit.typed.JsonCodec;
@@ -277,6 +278,9 @@ class ChangedNamesTest {
             public void restore(InputStream source) throws IOException {
                 text.restore(source);
             }
+
+            @Override
+            public void sessionEnded(StateMachine.ApplyContext context, long session) {}
         };
         var protocol = new Protocol<>(JsonCodec.of(Note.class), Codec.TEXT, Codec.TEXT);
         return StateMachines.of("a", new Text()).and("b", protocol.stateMachine(notes));
@@ -324,9 +328,12 @@ class ChangedNamesTest {
         features = Levels.NEWEST;
         startAll(() -> named("a", "b", 0));
 
-        RaftNode added = cluster.start(
-                "n4", node -> node.stateMachine(named("b", "a", 0)).applicationVersion(1));
-        Member member = new Member(NodeId.of("n4"), "memory:n4", added.incarnation());
+        cluster.start(
+                "n4",
+                node -> node.joinAs(Suffrage.LEARNER, VirtualCluster.endpoint("n4"), VirtualCluster.endpoint("n1"))
+                        .stateMachine(named("b", "a", 0))
+                        .applicationVersion(1));
+        Member member = Member.joining(VirtualCluster.endpoint("n4"), Suffrage.LEARNER);
         var unused = cluster.leader().administration().changeMembers(members -> members.with(member));
         cluster.pass(Duration.ofSeconds(10));
 
@@ -342,10 +349,11 @@ class ChangedNamesTest {
         hosts.write("g", "y");
         host.close();
 
-        RaftHost changed = hosts.start("n1", group -> group.stateMachine(named("b", "a", 0)));
+        RaftHost changed = hosts.start("n1", group -> {});
 
-        assertThat(changed.nodes()).isEmpty();
-        assertThat(changed.risks().toString()).contains("the first state machine is a");
+        assertThatThrownBy(() ->
+                        changed.group("g").stateMachine(named("b", "a", 0)).start())
+                .hasMessageContaining("the first state machine is a");
     }
 
     @Test

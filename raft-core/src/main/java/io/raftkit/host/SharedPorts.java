@@ -80,8 +80,8 @@ public final class SharedPorts implements AutoCloseable, RiskSource {
         return transport.view(group);
     }
 
-    EventLoops loopsOf(GroupId group) {
-        return loops.view(group);
+    EventLoops loopsOf(GroupId group, boolean ownsApplyThread) {
+        return loops.view(group, ownsApplyThread);
     }
 
     HostServices hostingOf(GroupPlan plan) {

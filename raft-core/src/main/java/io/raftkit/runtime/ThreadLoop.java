@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 
 /**
  * An event loop on a thread of its own. A task added while others run costs one insertion into a queue; the thread is
@@ -24,6 +25,9 @@ final class ThreadLoop implements LendingLoop, Runnable {
 
     /** The most tasks that run in a row before the timers that are due get to run. */
     private static final int TASKS_BETWEEN_TIMERS = 256;
+
+    /** How often {@link #runLast} asks whether its task can still end. */
+    private static final long STUCK_CHECK_NANOS = 20_000_000;
 
     /** A task with its time. Those for the same time run in the order in which they were scheduled. */
     private record Timer(long at, long number, Runnable task) implements Comparable<Timer> {
@@ -239,9 +243,10 @@ final class ThreadLoop implements LendingLoop, Runnable {
      * Runs a task on the kept thread, which then ends. Waits no longer than {@code most}, even if interrupted. Drops
      * the task if the thread is still busy with an earlier one. On the thread itself, runs the task at once.
      *
+     * @param isStuck tells whether the thread waits for the caller, which then stops waiting
      * @return whether the task has ended
      */
-    boolean runLast(Runnable task, Duration most) {
+    boolean runLast(Runnable task, Duration most, Predicate<Thread> isStuck) {
         boolean hasEnded = ended.getCount() == 0;
         if (!lastTask.complete(hasEnded ? task : () -> {})) {
             return false;
@@ -251,12 +256,28 @@ final class ThreadLoop implements LendingLoop, Runnable {
             isInterrupted = Thread.interrupted(); // as after the loop
             task.run();
         } else {
-            isInterrupted = hasEnded && awaitEnd(System.nanoTime() + most.toNanos());
+            isInterrupted = hasEnded && awaitLast(System.nanoTime() + most.toNanos(), isStuck);
         }
         if (isInterrupted) {
             Thread.currentThread().interrupt();
         }
         return isCurrentThread() || (hasEnded && !thread.isAlive());
+    }
+
+    /** Like {@link #awaitEnd}, but gives up once two checks in a row find the thread stuck. */
+    private boolean awaitLast(long deadline, Predicate<Thread> isStuck) {
+        boolean isInterrupted = false;
+        int stuck = 0;
+        while (stuck < 2 && thread.isAlive() && deadline - System.nanoTime() > STUCK_CHECK_NANOS) {
+            try {
+                TimeUnit.NANOSECONDS.timedJoin(thread, STUCK_CHECK_NANOS);
+                stuck = isStuck.test(thread) ? stuck + 1 : 0;
+            } catch (InterruptedException e) {
+                isInterrupted = true;
+            }
+        }
+        boolean isInterruptedLater = awaitEnd(stuck < 2 ? deadline : System.nanoTime());
+        return isInterrupted || isInterruptedLater;
     }
 
     boolean isAlive() {

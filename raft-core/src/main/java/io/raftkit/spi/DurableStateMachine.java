@@ -26,23 +26,23 @@ import java.time.Duration;
  *
  * <h2>Threads</h2>
  *
- * <p>As in every {@link StateMachine}, calls come one at a time, but not always from the same thread. In addition,
- * {@link Commit#finish} overlaps with later calls, except the next {@link #commit} or {@link #restore}.
+ * <p>One thread applies the commands, answers the queries, and calls {@link #commit} and {@link #restore}. It serves no
+ * other group, also on a host or with your own {@link EventLoops}. So a transaction may belong to that thread, as in
+ * Spring or Hibernate. Only the calls during the start, such as {@link #position}, come from another thread. In
+ * addition, {@link Commit#finish} overlaps with later calls, except the next {@link #commit} or {@link #restore}.
  *
- * <p>Keep the connection or session of your transaction in a field. A transaction that belongs to a thread, such as
- * Spring's or Hibernate's current session, works only on a standalone node with its default event loops. There, the
- * thread that applies commands also calls {@link #commit}, including the last commit of a clean stop; only the calls
- * during the start, such as {@link #position}, come from another thread. Such a transaction <b>loses or repeats
- * acknowledged commands</b> in these cases:
- *
- * <ul>
- *   <li>on a host of groups, where each call can come from another thread;
- *   <li>if the caller of {@code close()} has locked the state machine, or an object in one of its fields. The caller's
- *       thread then makes the last commit, which stores the position without the commands;
- *   <li>with your own {@link EventLoops}, whose {@link EventLoops#runWithin} makes the last commit.
- * </ul>
+ * <p>That thread also makes the last commit of a clean stop. If {@code commit} waits for a lock that the caller of
+ * {@code close()} holds, the node stops without it, and the next start applies the latest commands again.
  */
 public interface DurableStateMachine extends StateMachine {
+    /**
+     * Marks a state machine, typed or not, whose transaction belongs to no thread, because it keeps its connection in a
+     * field. Its calls still come one at a time, but from any thread: on a host it shares the threads of the other
+     * groups, and a caller of {@code close()} that has locked it makes the last commit itself. The state machines for
+     * MapDB and RocksDB have this mark. It also holds for the {@linkplain #wrappedStateMachines wrappers} around one.
+     */
+    interface AnyThread {}
+
     /**
      * The position: the node's record of how far it has applied the log, which {@link #commit} stored with the state.
      * Called when the node starts, before anything is applied.

@@ -50,7 +50,8 @@ import java.util.function.Consumer;
  * no locks. Only these calls overlap with the others, on other threads: {@link #check}, {@link #wrappedStateMachines},
  * and the methods of a {@link Capture} or {@link QueryCapture}.
  *
- * <p>The calls run on the node's apply loop, the event loop that applies commands. That is not always the same thread:
+ * <p>The calls run on the node's apply loop, the event loop that applies commands. For a state on the heap, that is
+ * not always the same thread:
  *
  * <ul>
  *   <li>On a host of groups, each call can come from another thread of a pool.

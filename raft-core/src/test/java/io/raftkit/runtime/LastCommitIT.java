@@ -2,17 +2,24 @@ package io.raftkit.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkit.RaftHost;
+import io.raftkit.RaftHostBuilder;
 import io.raftkit.RaftNode;
 import io.raftkit.fixtures.Eventually;
 import io.raftkit.fixtures.Text;
 import io.raftkit.memory.MemoryLogStore;
 import io.raftkit.memory.MemoryNetwork;
+import io.raftkit.memory.MemorySharedLog;
+import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.GroupId;
 import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
+import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.EventLoops;
+import io.raftkit.spi.ForwardingDurableStateMachine;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +29,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,7 +45,7 @@ class LastCommitIT {
     private static final Duration LONG = Duration.ofMinutes(1);
 
     /** Counts commands. A commit on another thread stores its position without them. */
-    private static final class Rows extends Text implements DurableStateMachine {
+    private static class Rows extends Text implements DurableStateMachine {
         @SuppressWarnings("ThreadLocalUsage") // each state has its own transactions
         private final ThreadLocal<AtomicInteger> transaction = ThreadLocal.withInitial(AtomicInteger::new);
 
@@ -43,6 +53,20 @@ class LastCommitIT {
         volatile @Nullable Thread applying;
         volatile Runnable inCommit = () -> {};
         volatile Runnable inFinish = () -> {};
+        private final ReentrantLock lock = new ReentrantLock();
+
+        synchronized void inMonitor(Runnable task) {
+            task.run();
+        }
+
+        void inLock(Runnable task) {
+            lock.lock();
+            try {
+                task.run();
+            } finally {
+                lock.unlock();
+            }
+        }
 
         @Override
         public Bytes apply(ApplyContext context, Bytes command) {
@@ -76,10 +100,17 @@ class LastCommitIT {
     private static final class Running implements EventLoops {
         private final ThreadEventLoops threads = new ThreadEventLoops();
         private final Map<String, EventLoop> loops = new ConcurrentHashMap<>();
-        final Rows rows = new Rows();
+        private final UnaryOperator<EventLoop> customize;
+        final Rows rows;
         final RaftNode node;
 
         Running(Duration checkpointTimeout) {
+            this(checkpointTimeout, new Rows(), UnaryOperator.identity());
+        }
+
+        Running(Duration checkpointTimeout, Rows rows, UnaryOperator<EventLoop> customize) {
+            this.rows = rows;
+            this.customize = customize;
             node = RaftNode.builder()
                     .id(N1)
                     .members("n1=n1")
@@ -119,7 +150,8 @@ class LastCommitIT {
 
         @Override
         public EventLoop open(String name) {
-            return loops.computeIfAbsent(name.substring(name.lastIndexOf('-') + 1), any -> threads.open(name));
+            return loops.computeIfAbsent(
+                    name.substring(name.lastIndexOf('-') + 1), any -> customize.apply(threads.open(name)));
         }
 
         @Override
@@ -204,9 +236,11 @@ class LastCommitIT {
         assertThat(running.rows.stored).hasValue(1);
     }
 
+    private static final class MarkedRows extends Rows implements DurableStateMachine.AnyThread {}
+
     @Test
-    void callerThatHoldsTheLockCommitsOnItsOwnThread() {
-        Running running = new Running(LONG);
+    void callerThatHoldsTheLockCommitsAMarkedStateOnItsOwnThread() {
+        Running running = new Running(LONG, new MarkedRows(), UnaryOperator.identity());
         CompletableFuture<Thread> committing = new CompletableFuture<>();
         running.rows.inCommit = () -> committing.complete(Thread.currentThread());
 
@@ -216,6 +250,143 @@ class LastCommitIT {
 
         assertThat(committing).isCompletedWithValue(Thread.currentThread());
         assertThat(running.applyThread().isAlive()).isFalse();
+    }
+
+    @Test
+    void stopUnderALockCommitsTheTransactionOfTheApplyLoop() {
+        Running running = new Running(LONG);
+        running.rows.inFinish = () -> assertThat(Thread.holdsLock(running.rows)).isTrue();
+
+        synchronized (running.rows) {
+            running.node.close();
+        }
+
+        assertThat(running.rows.stored).hasValue(1);
+    }
+
+    /** A wait for the commit would take the whole checkpointTimeout. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void stopGoesOnWithoutACommitThatNeedsTheLockOfItsCaller(boolean isMonitor) throws Exception {
+        Running running = new Running(Duration.ofMinutes(3));
+        Rows rows = running.rows;
+        Consumer<Runnable> locked = isMonitor ? rows::inMonitor : rows::inLock;
+        rows.inCommit = () -> locked.accept(() -> {});
+
+        CompletableFuture.runAsync(() -> locked.accept(running.node::close), task -> new Thread(task).start())
+                .get(2, TimeUnit.MINUTES);
+
+        Eventually.holds("the apply thread ends", () -> !running.applyThread().isAlive());
+        assertThat(rows.stored).hasValue(0);
+    }
+
+    /** Runs each task on a new thread. */
+    private static EventLoop withChangingThreads(EventLoop loop) {
+        return new EventLoop() {
+            @Override
+            public void execute(Runnable task) {
+                schedule(0, task);
+            }
+
+            @Override
+            public void schedule(long delayNanos, Runnable task) {
+                loop.schedule(
+                        delayNanos,
+                        () -> CompletableFuture.runAsync(task, each -> new Thread(each).start())
+                                .join());
+            }
+
+            @Override
+            public long nanoTime() {
+                return loop.nanoTime();
+            }
+
+            @Override
+            public long currentTimeMillis() {
+                return loop.currentTimeMillis();
+            }
+        };
+    }
+
+    @Test
+    void customLoopsApplyAndCommitOnOneThread() {
+        Running running = new Running(LONG, new Rows(), LastCommitIT::withChangingThreads);
+        running.node.propose(Bytes.utf8("row")).join();
+
+        running.node.close();
+
+        assertThat(running.rows.stored).hasValue(2);
+        assertThat(running.applyThread().isAlive()).isFalse();
+    }
+
+    @Test
+    void callbackClosesANodeWithCustomLoops() throws Exception {
+        Running running = new Running(LONG, new Rows(), LastCommitIT::withChangingThreads);
+        CompletableFuture<Void> isChained = new CompletableFuture<>();
+        running.loop("apply").execute(isChained::join);
+
+        CompletableFuture<Thread> closing = running.node.query(Bytes.EMPTY).thenApply(any -> {
+            running.node.close();
+            return Thread.currentThread();
+        });
+        isChained.complete(null);
+
+        assertThat(closing.get(59, TimeUnit.SECONDS)).isSameAs(running.applyThread());
+        assertThat(running.rows.stored).hasValue(1);
+    }
+
+    private static RaftHostBuilder host() {
+        return RaftHost.builder()
+                .id(N1)
+                .address("n1:7000")
+                .log(new MemorySharedLog())
+                .snapshots((group, incarnation) -> new MemorySnapshotStore())
+                .transport(new MemoryNetwork().transport(N1));
+    }
+
+    private static void insertRows(RaftHost host, String group, Rows rows) {
+        RaftNode node = host.group(group)
+                .members("n1=n1:7000")
+                .checkpointTimeout(LONG)
+                .stateMachine(rows)
+                .start();
+        Eventually.holds(
+                "the group is ready",
+                () -> node.health().isReady()
+                        && node.status().configuration().levels().features() >= Levels.SHAPES);
+        for (int i = 0; i < 20; i++) {
+            node.propose(Bytes.utf8("row")).join();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void eachGroupOfAHostAppliesAndCommitsOnItsOwnThread(boolean hasCustomLoops) {
+        List<Rows> groups = List.of(new Rows(), new Rows(), new Rows());
+
+        try (RaftHost host = (hasCustomLoops ? host().loops(new ThreadEventLoops()) : host()).start()) {
+            for (int i = 0; i < groups.size(); i++) {
+                insertRows(host, "g" + i, groups.get(i));
+            }
+        }
+
+        assertThat(groups).map(rows -> rows.stored.get()).containsOnly(20);
+        assertThat(groups).map(rows -> rows.applying).doesNotHaveDuplicates().noneMatch(Thread::isAlive);
+    }
+
+    @Test
+    void markedStateSharesTheThreadsOfItsHostAlsoBehindAWrapper() {
+        Rows rows = new MarkedRows();
+        assertThat(ApplicationState.of(new ForwardingDurableStateMachine(rows) {})
+                        .needsOneThread())
+                .isFalse();
+
+        try (RaftHost host = host().start()) {
+            insertRows(host, "orders", rows);
+            host.remove(GroupId.of("orders"));
+
+            assertThat(Objects.requireNonNull(rows.applying).getName()).doesNotContain("orders");
+        }
     }
 
     /** A wait for the end of the apply loop would take a minute more than the checkpointTimeout. */

@@ -17,10 +17,9 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.spi.Envelope;
+import io.raftkit.spi.ForwardingStateMachine;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.Transport;
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -87,30 +86,14 @@ class LimitedMessagesTest {
                 .hasMessageContainingAll("1001 bytes", "at most 1000");
     }
 
-    private record Checking(StateMachine inner) implements StateMachine {
+    private static final class Checking extends ForwardingStateMachine {
+        Checking(StateMachine inner) {
+            super(inner);
+        }
+
         @Override
         public OptionalInt check(Bytes command) {
             return OptionalInt.of(0);
-        }
-
-        @Override
-        public Bytes apply(ApplyContext context, Bytes command) {
-            return inner.apply(context, command);
-        }
-
-        @Override
-        public Bytes query(Bytes query) {
-            return inner.query(query);
-        }
-
-        @Override
-        public Capture capture() {
-            return inner.capture();
-        }
-
-        @Override
-        public void restore(InputStream source) throws IOException {
-            inner.restore(source);
         }
     }
 

@@ -149,7 +149,8 @@ class WrappedMachinesTest extends DepositVersions {
 
     @Test
     void wrapperThatLosesTimersOrEndsOfSessionsIsRefused() {
-        assertThatThrownBy(() -> cluster.start("n1", node -> node.stateMachine(new Minimal(new Alarms()))))
+        assertThatThrownBy(() ->
+                        cluster.start("n1", node -> node.members("n1=n1").stateMachine(new Minimal(new Alarms()))))
                 .hasMessageContainingAll("Minimal must pass on nextTimer()", "extend ForwardingStateMachine");
         assertThatThrownBy(() -> check(new Minimal(new Complete(new Text()))))
                 .hasMessageContaining("must pass on sessionEnded()");

@@ -19,7 +19,7 @@ import org.slf4j.MDC;
  */
 final class Lane implements GroupLoop {
     /** The SLF4J MDC key that holds the group name while a task runs. */
-    private static final String MDC_KEY = "raftkit.group";
+    static final String MDC_KEY = "raftkit.group";
 
     private static final Log LOG = Log.of(Lane.class);
 

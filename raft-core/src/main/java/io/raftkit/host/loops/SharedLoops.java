@@ -14,6 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.MDC;
 
 /**
  * The event loops of a host and its groups. The raft loop comes from the transport. Each other loop of a group is a
@@ -80,9 +81,13 @@ public final class SharedLoops implements AutoCloseable {
         return clock;
     }
 
-    /** Creates the event loops for a group's node, which uses them from its start until it closes. */
-    public EventLoops view(GroupId group) {
-        return new View(group.toString());
+    /**
+     * Creates the event loops for a group's node, which uses them from its start until it closes.
+     *
+     * @param ownsApplyThread whether the apply loop is a thread instead of a lane, for transactions that belong to one
+     */
+    public EventLoops view(GroupId group, boolean ownsApplyThread) {
+        return new View(group.toString(), ownsApplyThread && !isGiven);
     }
 
     /** Stops the pools and the host's own loops. Call this once all {@linkplain #view views} are closed. */
@@ -111,16 +116,26 @@ public final class SharedLoops implements AutoCloseable {
 
     private final class View implements EventLoops {
         private final String group;
+        private final boolean ownsApplyThread;
+        private final EventLoops thread = new ThreadEventLoops();
+        private volatile @Nullable EventLoop onThread;
 
         /** The open loops, newest first, which is the order for closing them. */
         private final Deque<GroupLoop> loops = new ConcurrentLinkedDeque<>();
 
-        View(String group) {
+        View(String group, boolean ownsApplyThread) {
             this.group = group;
+            this.ownsApplyThread = ownsApplyThread;
         }
 
         @Override
         public EventLoop open(String name) {
+            if (ownsApplyThread && name.endsWith("-apply")) {
+                EventLoop opened = thread.open(name);
+                opened.execute(() -> MDC.put(Lane.MDC_KEY, group));
+                onThread = opened;
+                return opened;
+            }
             GroupLoop loop = SharedLoops.this.open(group, name);
             loops.addFirst(loop);
             return loop;
@@ -128,7 +143,8 @@ public final class SharedLoops implements AutoCloseable {
 
         @Override
         public void await(CompletionStage<?> stage, Duration most) {
-            if (loops.stream().noneMatch(EventLoop::isCurrentThread)) {
+            EventLoop apart = onThread;
+            if (loops.stream().noneMatch(EventLoop::isCurrentThread) && (apart == null || !apart.isCurrentThread())) {
                 own.await(stage, most);
             }
         }
@@ -146,6 +162,7 @@ public final class SharedLoops implements AutoCloseable {
         /** Closes the group's loops. In a simulation, where waiting is impossible, queued tasks are dropped. */
         @Override
         public void close() {
+            thread.close(); // first, because its tasks may add tasks to the lanes
             boolean isInterrupted = Thread.interrupted();
             long begun = clock.nanoTime();
             for (GroupLoop loop : loops) {

@@ -6,6 +6,7 @@ import io.raftkit.spi.Transport;
 import jakarta.inject.Inject;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
+import java.util.function.UnaryOperator;
 
 /**
  * The event loops of a node, except the one that calls the listener. Their number, and the work that shares a loop, is
@@ -24,12 +25,17 @@ public final class NodeLoops {
 
     @Inject
     public NodeLoops(EventLoops loops, Transport transport, NodeSettings settings) {
+        this(loops, transport, settings, UnaryOperator.identity());
+    }
+
+    /** Opens the loops, and passes the apply loop through {@code ofApply} unless it is the raft loop. */
+    public NodeLoops(EventLoops loops, Transport transport, NodeSettings settings, UnaryOperator<EventLoop> ofApply) {
         // Loops are closed in reverse order, so a loop must be opened after those to which it submits tasks.
         disk = loops.open(settings + "-disk");
         bulk = loops.open(settings + "-bulk");
         snapshot = loops.open(settings + "-snapshot");
         commit = loops.open(settings + "-commit");
-        EventLoop ofApplication = settings.isNonBlocking() ? null : loops.open(settings + "-apply");
+        EventLoop ofApplication = settings.isNonBlocking() ? null : ofApply.apply(loops.open(settings + "-apply"));
         raft = transport.openLoop(settings + "-raft").orElseGet(() -> loops.open(settings + "-raft"));
         apply = ofApplication == null ? raft : ofApplication;
         queries = number -> loops.open(settings + "-" + number + "-query");

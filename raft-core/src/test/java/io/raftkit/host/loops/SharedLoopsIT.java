@@ -49,7 +49,7 @@ class SharedLoopsIT {
     }
 
     private EventLoops view(String group) {
-        EventLoops view = shared.view(GroupId.of(group));
+        EventLoops view = shared.view(GroupId.of(group), false);
         views.add(view);
         return view;
     }
@@ -236,7 +236,7 @@ class SharedLoopsIT {
         VirtualLoop given = new VirtualLoop();
         SharedLoops virtual = new SharedLoops(NodeId.of("v"), HostLimits.DEFAULTS, given);
         WeakReference<Object> onPool = closedWithTimer(view("a"));
-        WeakReference<Object> onGiven = closedWithTimer(virtual.view(GroupId.of("a")));
+        WeakReference<Object> onGiven = closedWithTimer(virtual.view(GroupId.of("a"), false));
         await("the groups to be collected", () -> {
             System.gc();
             return onPool.get() == null && onGiven.get() == null;

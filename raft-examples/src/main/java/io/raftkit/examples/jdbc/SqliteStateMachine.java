@@ -43,7 +43,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>To import a database, open it as {@code state.db}, and pass the state machine to {@code Backups.create}.
  */
-public abstract class SqliteStateMachine implements DurableStateMachine, RiskSource, AutoCloseable {
+public abstract class SqliteStateMachine
+        implements DurableStateMachine, DurableStateMachine.AnyThread, RiskSource, AutoCloseable {
     /** The result of a command that violates a constraint, and therefore changes nothing. */
     public static final Bytes REFUSED = Bytes.utf8("refused");
 

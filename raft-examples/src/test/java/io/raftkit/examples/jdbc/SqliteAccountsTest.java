@@ -23,11 +23,6 @@ public class SqliteAccountsTest extends DurableStateMachineContract {
     }
 
     @Override
-    protected boolean runsOnHosts() {
-        return true;
-    }
-
-    @Override
     protected Bytes anyCommand(RandomGenerator random) {
         return Bytes.utf8(anyName(random) + " " + anyName(random) + " " + random.nextInt(100));
     }

@@ -27,11 +27,6 @@ class DiskKeyValueStoreTest extends DurableStateMachineContract {
     }
 
     @Override
-    protected boolean runsOnHosts() {
-        return true;
-    }
-
-    @Override
     protected Bytes anyCommand(RandomGenerator random) {
         return KeyValueStoreContractTest.command(random);
     }

@@ -13,7 +13,8 @@ import java.util.function.BiConsumer;
  * A state machine that keeps its state in a {@link MapDbState}. Subclasses apply commands and answer queries. A restore
  * invalidates the collections, so override {@link #restore} to call {@code super.restore} and then get them again.
  */
-public abstract class MapDbStateMachine implements DurableStateMachine, StateRows, AutoCloseable, Verifiable {
+public abstract class MapDbStateMachine
+        implements DurableStateMachine, DurableStateMachine.AnyThread, StateRows, AutoCloseable, Verifiable {
     private final MapDbState state;
 
     /** Closes {@code state} when this is closed. */

@@ -1,6 +1,7 @@
 package io.raftkit.storage.mapdb;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.DurableStateMachine.Commit;
 import io.raftkit.spi.StateMachine.Capture;
 import io.raftkit.spi.StateRows;
@@ -20,7 +21,11 @@ import java.util.function.BiConsumer;
  * @param <R> the result type of commands and queries
  */
 public abstract class MapDbTypedStateMachine<C, Q, R>
-        implements DurableTypedStateMachine<C, Q, R>, StateRows, AutoCloseable, Verifiable {
+        implements DurableTypedStateMachine<C, Q, R>,
+                DurableStateMachine.AnyThread,
+                StateRows,
+                AutoCloseable,
+                Verifiable {
     private final MapDbState state;
 
     /** Closes {@code state} when this is closed. */

@@ -14,7 +14,8 @@ import java.util.function.BiConsumer;
  * A state machine that keeps its state in a {@link RocksDbState}. Subclasses apply commands and answer queries.
  * Close it after the node.
  */
-public abstract class RocksDbStateMachine implements DurableStateMachine, StateRows, AutoCloseable, Verifiable {
+public abstract class RocksDbStateMachine
+        implements DurableStateMachine, DurableStateMachine.AnyThread, StateRows, AutoCloseable, Verifiable {
     private final RocksDbState state;
 
     /** Takes ownership of {@code state}: closing this state machine closes it. */

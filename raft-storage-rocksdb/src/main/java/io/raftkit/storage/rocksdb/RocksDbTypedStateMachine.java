@@ -1,6 +1,7 @@
 package io.raftkit.storage.rocksdb;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.DurableStateMachine.Commit;
 import io.raftkit.spi.StateMachine.Capture;
 import io.raftkit.spi.StateRows;
@@ -21,7 +22,11 @@ import java.util.function.BiConsumer;
  * @param <R> the result type of commands and queries
  */
 public abstract class RocksDbTypedStateMachine<C, Q, R>
-        implements DurableTypedStateMachine<C, Q, R>, StateRows, AutoCloseable, Verifiable {
+        implements DurableTypedStateMachine<C, Q, R>,
+                DurableStateMachine.AnyThread,
+                StateRows,
+                AutoCloseable,
+                Verifiable {
     private final RocksDbState state;
 
     /** Takes ownership of {@code state}: closing this state machine closes it. */

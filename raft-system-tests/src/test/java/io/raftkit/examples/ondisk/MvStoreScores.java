@@ -16,7 +16,7 @@ import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
 
 /** {@link Scores} in a store of your own: H2's MVStore. */
-final class MvStoreScores implements DurableStateMachine, AutoCloseable {
+final class MvStoreScores implements DurableStateMachine, DurableStateMachine.AnyThread, AutoCloseable {
     private static final int MOST_UNSAVED_BYTES = 32 << 20;
 
     private final MVStore store;

@@ -15,11 +15,6 @@ public class ScoresTest extends DurableStateMachineContract {
     }
 
     @Override
-    protected boolean runsOnHosts() {
-        return true;
-    }
-
-    @Override
     protected Bytes anyCommand(RandomGenerator random) {
         return Bytes.utf8("player" + random.nextInt(9) + " " + random.nextInt(100));
     }

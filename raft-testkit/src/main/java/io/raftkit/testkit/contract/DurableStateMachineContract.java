@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
  * They cannot show that a store omits a sync.
  */
 public abstract class DurableStateMachineContract extends StateMachineContract {
-    private static final Guarantee ANY_THREAD = new Guarantee("on a host, a transaction belongs to no thread");
+    private static final Guarantee ANY_THREAD = new Guarantee("with AnyThread, a transaction belongs to no thread");
     private static final int TORN = 2;
     private static final int MAX_CHANGES_TO_OPEN = 20;
     private static final int HISTORIES = 40;
@@ -64,11 +64,24 @@ public abstract class DurableStateMachineContract extends StateMachineContract {
     }
 
     /**
-     * Whether the state machine must work on a host of groups, where each call can come from another thread; false
-     * unless overridden. If true, a test rejects a transaction that belongs to a thread.
+     * Whether the state machine must work on the shared threads of a host, where each call can come from another thread.
+     * If so, a test rejects a transaction that belongs to a thread. Unless overridden, true for a state machine that is
+     * marked as {@link DurableStateMachine.AnyThread}.
      */
     protected boolean runsOnHosts() {
-        return false;
+        try {
+            DurableStateMachine machine = open(newDirectory(directoriesOfOpened));
+            opened.add(machine);
+            return isMarked(machine);
+        } catch (IOException e) {
+            throw new AssertionError("a new state cannot be created", e);
+        }
+    }
+
+    private static boolean isMarked(Object machine) {
+        return machine instanceof DurableStateMachine.AnyThread
+                || (machine instanceof StateMachine wrapper
+                        && wrapper.wrappedStateMachines().stream().anyMatch(DurableStateMachineContract::isMarked));
     }
 
     /**
@@ -156,15 +169,7 @@ public abstract class DurableStateMachineContract extends StateMachineContract {
 
     @Override
     List<String> gapsOfContract() {
-        List<String> gaps = new ArrayList<>();
-        if (usesRealFiles()) {
-            gaps.add("syncs and power failures: the state needs real files");
-        }
-        if (!runsOnHosts()) {
-            gaps.add("calls from changing threads, as on a host: override runsOnHosts() to run"
-                    + " aTransactionBelongsToNoThread");
-        }
-        return gaps;
+        return usesRealFiles() ? List.of("syncs and power failures: the state needs real files") : List.of();
     }
 
     @Test
@@ -346,7 +351,7 @@ public abstract class DurableStateMachineContract extends StateMachineContract {
         state.checkAfterCrash("closed after commits that another thread has finished", log(3));
     }
 
-    /** Checks nothing unless {@link #runsOnHosts}, and the report of gaps then says so. */
+    /** Checks nothing unless {@link #runsOnHosts}. */
     @Test
     void aTransactionBelongsToNoThread() {
         if (!runsOnHosts()) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.spi.ForwardingDurableStateMachine;
 import io.raftkit.testkit.contract.BrokenDurableStatesTest.OfTallies;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -122,9 +123,16 @@ class DurableCallOrderTest {
     }
 
     static final class HasATransactionPerThreadOnHosts extends HasATransactionPerThread {
+        private static final class Marked extends ForwardingDurableStateMachine
+                implements DurableStateMachine.AnyThread {
+            Marked(DurableStateMachine delegate) {
+                super(delegate);
+            }
+        }
+
         @Override
-        protected boolean runsOnHosts() {
-            return true;
+        protected DurableStateMachine open(Path directory) throws IOException {
+            return new Marked(super.open(directory));
         }
     }
 
@@ -183,12 +191,8 @@ class DurableCallOrderTest {
     }
 
     @Test
-    void transactionOfAThreadIsAcceptedOtherwiseAndTheGapIsReported() {
+    void transactionOfAThreadIsAcceptedOtherwise() {
         assertThat(ContractRun.of(HasATransactionPerThread.class, OF_THREADS).failures())
                 .isEmpty();
-        assertThat(ContractRun.gapsOf(HasATransactionPerThread.class, OF_THREADS))
-                .containsOnlyOnce(OF_THREADS)
-                .contains("runsOnHosts()");
-        assertThat(ContractRun.gapsOf(ReliesOnTheOrder.class, OF_THREADS)).doesNotContain(OF_THREADS);
     }
 }

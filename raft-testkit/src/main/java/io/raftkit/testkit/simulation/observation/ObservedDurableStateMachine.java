@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * commands and their hash, in front of the bytes that the node passes to {@link #commit}.
  */
 public final class ObservedDurableStateMachine extends ObservedStateMachine
-        implements DurableStateMachine, AutoCloseable {
+        implements DurableStateMachine, DurableStateMachine.AnyThread, AutoCloseable {
     private static final int HEADER_BYTES = 3 * Long.BYTES;
 
     private final DurableStateMachine machine;
