@@ -1,5 +1,7 @@
 package io.raftkit.machines;
 
+import io.raftkit.shapes.StrictStreams;
+import io.raftkit.spi.StateMachine.Capture;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -26,13 +28,20 @@ public final class Blocks {
         source.reset();
     }
 
+    /** Writes a capture as blocks. */
+    public static void write(Capture capture, DataOutputStream target) throws IOException {
+        try (OutputStream blocks = new Output(target)) {
+            StrictStreams.write(capture, blocks);
+        }
+    }
+
     /** Writes blocks. Closing it writes the empty block, and leaves the outer stream open. */
-    public static final class Output extends OutputStream {
+    private static final class Output extends OutputStream {
         private final DataOutputStream target;
         private final byte[] block = new byte[MAX_BYTES];
         private int length;
 
-        public Output(DataOutputStream target) {
+        Output(DataOutputStream target) {
             this.target = target;
         }
 

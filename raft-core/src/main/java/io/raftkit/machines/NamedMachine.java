@@ -99,6 +99,12 @@ public final class NamedMachine implements RiskSource {
         return context.applicationVersion() >= since;
     }
 
+    /** Whether all members had the state machine at the last entry of the snapshot that this thread restores. */
+    public boolean isInForceAtSnapshot() {
+        SnapshotScope scope = SnapshotScope.current();
+        return since <= (scope == null ? 0 : scope.versionInForce());
+    }
+
     /**
      * The context of an entry for this state machine, which puts its {@link MachinePrefix} on the events it publishes.
      */
