@@ -164,7 +164,7 @@ class VersionsGuideTest {
     @Test
     void renamedFieldOfAResultNeedsItsOldName() {
         assertThat(oldResultAs(Renamed.class)).isEqualTo(new Renamed(5));
-        assertThat(oldResultAs(Cents.class)).isEqualTo(new Cents(0));
+        assertThatThrownBy(() -> oldResultAs(Cents.class)).hasMessageContainingAll("amount", "cents");
     }
 
     private static <R> R oldResultAs(Class<R> type) {
