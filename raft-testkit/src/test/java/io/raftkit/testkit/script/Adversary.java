@@ -1,11 +1,9 @@
 package io.raftkit.testkit.script;
 
 import io.raftkit.model.Configuration;
-import io.raftkit.model.NodeStatus;
 import io.raftkit.model.ServerRole;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -300,19 +298,54 @@ final class Adversary {
     }
 
     private void snapshot(ScriptedServer actor) {
-        for (ScriptedServer server : random.nextBoolean() ? List.of(actor) : groups.around(actor, random)) {
-            Optional<NodeStatus> status =
-                    Optional.of(server).filter(ScriptedServer::isUp).map(ScriptedServer::status);
-            if (status.filter(each -> each.commitIndex() > each.snapshotIndex()).isPresent()) {
-                explored.command("snapshot", server);
-            }
+        (random.nextBoolean() ? List.of(actor) : groups.around(actor, random)).forEach(this::snapshotIfDue);
+    }
+
+    private void snapshotIfDue(ScriptedServer server) {
+        if (server.isUp() && server.status().commitIndex() > server.status().snapshotIndex()) {
+            explored.command("snapshot", server);
         }
     }
 
-    /** Completes a transfer of a snapshot. If there is none, the next ones wait for such a move. */
+    /** Completes a transfer of a snapshot, after beginning one if there is none. */
     private void download() {
-        explored.any(random, server -> server.disk().isReceiving())
-                .ifPresentOrElse(server -> explored.command("download", server), () -> explored.command("stall"));
+        if (explored.servers(server -> server.disk().isReceiving()).isEmpty()) {
+            at(
+                    ScriptedServer::leads,
+                    leader -> at(other -> other != leader && other.isUp(), other -> offer(leader, other)));
+            if (random.nextBoolean()) {
+                return;
+            }
+        }
+        at(server -> server.disk().isReceiving(), receiver -> {
+            if (random.nextBoolean()) {
+                at(other -> other != receiver && other.isUp() && !other.leads(), other -> overtake(other, receiver));
+            }
+            explored.command("download", receiver);
+        });
+    }
+
+    /** A new leader repairs the log of a server that is receiving a snapshot, and may be cut off at any stage. */
+    private void overtake(ScriptedServer candidate, ScriptedServer receiver) {
+        List<ScriptedServer> followers = explored.servers(each -> each.isUp() && !each.leads());
+        if (!explored.cluster.settings().hasOneTime()) {
+            explored.command("forget", followers);
+        }
+        explored.command("campaign", candidate);
+        explored.command("exchange", ROUNDS_TO_WIN, followers);
+        explored.command("exchange", 1 + random.nextInt(8), candidate, receiver);
+    }
+
+    /** A leader commits without one server, compacts its log, and offers that server a snapshot. */
+    private void offer(ScriptedServer leader, ScriptedServer lagging) {
+        explored.command("stall", lagging);
+        explored.command("propose", leader, "x");
+        explored.command("exchange", 2, explored.servers(each -> each != lagging && each.isUp()));
+        explored.dropAll();
+        snapshotIfDue(leader);
+        explored.command("propose", leader, "y");
+        explored.command("stabilize", leader, lagging);
+        explored.dropAll();
     }
 
     private void propose(ScriptedServer leader) {
