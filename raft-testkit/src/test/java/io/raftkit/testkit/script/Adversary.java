@@ -53,7 +53,7 @@ final class Adversary {
             case START -> start(explored.names.get(random.nextInt(explored.names.size())));
             case WIPE -> at(this::mayLoseItsDisk, this::wipe);
             case LOSE -> at(server -> true, victim -> new LostTail(explored, victim).play(random));
-            case HANG -> at(ScriptedServer::isWorking, server -> explored.command("hang", server));
+            case HANG -> at(ScriptedServer::isWorking, this::hang);
             case SYNC ->
                 at(server -> server.isUp() && (server.running().isWriting() || !server.isWorking()), this::sync);
             case SNAPSHOT -> at(leaderOrAny(), this::snapshot);
@@ -282,6 +282,18 @@ final class Adversary {
         explored.command("restart", server, random.nextBoolean() ? "of" : "joining", explored.names);
         if (random.nextBoolean()) { // the leader re-adds it after a minute
             explored.command("run", 9 * Opening.TIMEOUT, random.nextBoolean() ? List.of("until", "change") : List.of());
+        }
+    }
+
+    /** A disk hangs. Often, the others then commit a change, and the leader reaches only this server afterwards. */
+    private void hang(ScriptedServer server) {
+        explored.command("hang", server);
+        if (random.nextBoolean()) {
+            at(leader -> leader != server && leader.leads(), leader -> {
+                change(leader);
+                explored.command("stabilize");
+                explored.command("run", draw(QUARTER_TIMEOUTS) * Opening.TIMEOUT / 4, leader, server);
+            });
         }
     }
 

@@ -23,9 +23,11 @@ final class MemberChanges {
 
     /** A change, which the leader may refuse; empty if the drawn kind of change does not apply. */
     List<String> draw(boolean mayHaveLease) {
+        if (mayHaveLease && random.nextInt(4) == 0) {
+            return lease();
+        }
         String subject = explored.names.get(random.nextInt(explored.names.size()));
         return switch (random.nextInt(16)) {
-            case 0 -> mayHaveLease ? lease() : toggle(subject);
             case 1, 2 -> anyVoters();
             case 3 -> readmission();
             case 4 -> isMember(subject) ? List.of(subject + "^" + random.nextInt(3)) : List.of();
