@@ -19,6 +19,8 @@ import jakarta.inject.Inject;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -192,10 +194,18 @@ public final class StateCopier {
             throttle.acquire(bytes);
             throttle.pause(settings.limits().reserveSnapshotBytes(bytes));
             written += bytes;
-            File volume = directory.toFile();
-            if (volume.getTotalSpace() > 0 && volume.getUsableSpace() < bytes + Math.min(written, RESERVE_BYTES)) {
+            if (lacks(bytes + Math.min(written, RESERVE_BYTES))) {
                 throw new NoSpaceException("the disk of " + directory + " is nearly full");
             }
+        }
+
+        /** False if the free space is unknown. Only the default file system supports {@link Path#toFile}. */
+        private boolean lacks(long bytes) throws IOException {
+            if (!directory.getFileSystem().equals(FileSystems.getDefault())) {
+                return Files.getFileStore(directory).getUsableSpace() < bytes;
+            }
+            File volume = directory.toFile();
+            return volume.getTotalSpace() > 0 && volume.getUsableSpace() < bytes;
         }
     }
 }
