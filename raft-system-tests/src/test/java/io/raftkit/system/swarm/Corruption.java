@@ -1,20 +1,23 @@
 package io.raftkit.system.swarm;
 
-import io.raftkit.spi.Verifier;
+import io.raftkit.damage.DamageRecord;
+import io.raftkit.testkit.files.CrashFileSystem;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Optional;
 
-/** Wrong bytes in the files of one store. A process learns of them when it reads or verifies the files. */
-final class Corruption implements Verifier {
+/**
+ * Wrong bytes in the files of one store. A process learns of them when it reads or verifies the files. The store's
+ * directory holds only what is set aside or saved there, and has no faults.
+ */
+final class Corruption extends DamageRecord {
     private final String description;
     private boolean isPresent;
     private boolean wasPresent;
-    private boolean isFound;
-    private boolean isSetAside;
-    private Runnable onDamage = () -> {};
 
     Corruption(String subject) {
+        super(CrashFileSystem.create().directory("store"));
         this.description = subject + " is corrupt";
     }
 
@@ -33,28 +36,48 @@ final class Corruption implements Verifier {
 
     /** A new process has opened the store. */
     void opened(boolean remembersFinding) {
-        isFound &= remembersFinding;
-        onDamage = () -> {};
+        if (!remembersFinding) {
+            repaired();
+        }
+        onDamage(() -> {});
     }
 
     /** Reads the files, and returns whether they are corrupt. */
     boolean read() {
-        if (isPresent && !isFound) {
-            isFound = true;
-            onDamage.run();
+        if (isPresent) {
+            report(description);
         }
         return isPresent;
     }
 
     /** The store no longer uses the corrupt files. */
     void replaced() {
-        isSetAside |= isFound;
+        try {
+            if (damage().isPresent()) {
+                Files.createDirectories(aside());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
         isPresent = false;
-        isFound = false;
+        repaired();
     }
 
     void removeFilesSetAside() {
-        isSetAside = false;
+        delete(aside());
+    }
+
+    /** Deletes a file of the store's directory, if it exists. */
+    void delete(Path file) {
+        try {
+            Files.deleteIfExists(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private Path aside() {
+        return directory.resolve("damaged-1");
     }
 
     @Override
@@ -63,20 +86,5 @@ final class Corruption implements Verifier {
             read();
             return -1;
         };
-    }
-
-    @Override
-    public Optional<String> damage() {
-        return isFound ? Optional.of(description) : Optional.empty();
-    }
-
-    @Override
-    public void onDamage(Runnable task) {
-        onDamage = task;
-    }
-
-    @Override
-    public List<Path> setAside() {
-        return isSetAside ? List.of(Path.of("damaged-1")) : List.of();
     }
 }

@@ -7,6 +7,8 @@ import io.raftkit.model.Risk;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** What the {@link Operator} does when replicas are reported to differ: "Replicas differ" in OPERATIONS.md. */
 final class DivergenceRepair {
@@ -14,6 +16,9 @@ final class DivergenceRepair {
     private static final int ROUNDS_UNTIL_COMPARED = 24;
 
     private static final int LONGEST_BURST = 32;
+
+    private static final String GIVE_UP_STATE = "To give up that state without a copy";
+    private static final Pattern SAVED_COPY = Pattern.compile("then delete the backup (\\S+\\.backup)");
 
     private final Swarm swarm;
 
@@ -112,10 +117,10 @@ final class DivergenceRepair {
         }
     }
 
-    /** The simulated stores have no directory for the copy of a disputed state, so such a node takes no snapshot. */
+    /** Without a directory for the copy of its disputed state, a node takes no snapshot. See {@link StateCopies}. */
     static boolean cannotSaveState(Replica replica) {
         return replica.node()
-                .filter(node -> node.risks().toString().contains("To give up that state without a copy"))
+                .filter(node -> node.risks().toString().contains(GIVE_UP_STATE))
                 .isPresent();
     }
 
@@ -138,10 +143,28 @@ final class DivergenceRepair {
 
     /** Continues the repair of a group, once in each election timeout. */
     void round(Group group) {
+        swarm.replicas(group).forEach(this::deleteCopiesAsAdvised);
         DataComparison open = comparisons.get(group);
         steps += open == null ? 0 : 1;
         if (open != null && !open.step()) {
             comparisons.remove(group);
+        }
+    }
+
+    /** A node that has a directory must also be able to save its state, unless its files were corrupt. */
+    private void deleteCopiesAsAdvised(Replica replica) {
+        if (!swarm.savesStateCopies) {
+            return;
+        }
+        String risks = replica.node().map(node -> node.risks().toString()).orElse("");
+        replica.group.expect(
+                !risks.contains(GIVE_UP_STATE) || replica.ofState.wasPresent() || replica.ofSnapshot.wasPresent(),
+                "Disputed State Is Saved",
+                () -> replica + " has a directory for its state, but reports " + risks);
+        for (Matcher copy = SAVED_COPY.matcher(risks); copy.find(); ) {
+            swarm.world().note("the operator deletes " + copy.group(1) + " of " + replica);
+            replica.ofSnapshot.delete(replica.ofSnapshot.directory().resolve(copy.group(1)));
+            swarm.coverage.add(FeatureKind.STATE_COPIES);
         }
     }
 

@@ -40,6 +40,7 @@ public enum FeatureKind {
     VARYING_RESULTS(VaryingResults::new, 12),
     RECOVERY(Recoveries::new, 5),
     BACKUPS(BackupsAndRestores::new, 3),
+    STATE_COPIES(StateCopies::new, 1),
     LOST_TAILS(LostTails::new, 2),
     OLD_DISKS(OldDisks::new, 2);
 

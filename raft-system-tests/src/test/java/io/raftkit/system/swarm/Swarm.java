@@ -7,6 +7,7 @@ import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Risk;
+import io.raftkit.snapshot.simulated.PlainSnapshots;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.StateMachine;
@@ -66,6 +67,10 @@ public final class Swarm implements Extension {
     final Coverage coverage;
     final Operator operator;
     final Verdicts verdicts = new Verdicts(this);
+
+    /** Whether the snapshot stores have a directory for the copies of disputed states. */
+    boolean savesStateCopies;
+
     private final Map<FeatureKind, Feature> features = new EnumMap<>(FeatureKind.class);
     private final Map<Incarnation, Replica> replicas = new HashMap<>();
     private final Map<Group, StateHistory> histories = new HashMap<>();
@@ -204,7 +209,8 @@ public final class Swarm implements Extension {
 
     @Override
     public SnapshotStore snapshots(GroupId group, NodeId node, SnapshotStore snapshots) {
-        return new VerifiedSnapshots(snapshots, replica(group, node));
+        VerifiedSnapshots custom = new VerifiedSnapshots(snapshots, replica(group, node));
+        return savesStateCopies ? new PlainSnapshots(custom) : custom;
     }
 
     @Override

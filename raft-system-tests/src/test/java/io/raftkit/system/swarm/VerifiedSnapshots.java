@@ -18,9 +18,18 @@ import java.util.List;
 import java.util.Optional;
 
 /** Gives the simulated snapshot store what the store in files also has: a note, a checkpoint and a {@link Verifier}. */
-record VerifiedSnapshots(SnapshotStore store, Replica replica) implements SnapshotStore, CheckpointStore, Verifiable {
-    VerifiedSnapshots {
+public class VerifiedSnapshots implements SnapshotStore, CheckpointStore, Verifiable {
+    private final SnapshotStore store;
+    private final Replica replica;
+
+    VerifiedSnapshots(SnapshotStore store, Replica replica) {
+        this.store = store;
+        this.replica = replica;
         replica.ofSnapshot.opened(false);
+    }
+
+    protected VerifiedSnapshots(VerifiedSnapshots other) {
+        this(other.store, other.replica);
     }
 
     @Override
