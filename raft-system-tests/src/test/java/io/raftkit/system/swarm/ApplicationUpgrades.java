@@ -85,7 +85,8 @@ final class ApplicationUpgrades extends Feature {
                                 Exemption.REMOVED_COMMAND_AFTER_ALARM,
                                 stoppedWithAlarm.contains(replica)
                                         && (application.second.equals(Release.REMOVES_FEATURE)
-                                                || DivergenceRepair.cannotSaveState(replica))),
+                                                || (!swarm.savesStateCopies
+                                                        && DivergenceRepair.cannotSaveState(replica)))),
                 STOPS_NO_NODE,
                 () -> replica + " stops, although it has healthy peers. Version 2 has "
                         + application.second.initial().getClass().getSimpleName() + ": " + failure.getMessage());
