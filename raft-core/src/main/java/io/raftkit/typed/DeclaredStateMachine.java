@@ -100,7 +100,8 @@ public abstract class DeclaredStateMachine<C, Q, R, S> implements TypedStateMach
     }
 
     /**
-     * Replaces the state. Call it only while you apply an entry, never in a query.
+     * Replaces the state. Call it only while you apply an entry. A query that changes the state fails, and its change
+     * is undone.
      *
      * <p>{@link #state} then returns what a snapshot would restore. New lists, sets and maps are replaced by
      * unmodifiable copies. Unordered collections, such as a {@code HashMap}, are sorted. In a record, a collection or
