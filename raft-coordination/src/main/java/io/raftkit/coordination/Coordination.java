@@ -12,7 +12,6 @@ import io.raftkit.phrases.Durations;
 import io.raftkit.phrases.Log;
 import io.raftkit.server.RaftServer;
 import io.raftkit.server.RaftServerBuilder;
-import io.raftkit.spi.Admission;
 import io.raftkit.spi.RequestFuture;
 import io.raftkit.spi.SessionLink;
 import io.raftkit.spi.StateMachine;
@@ -126,7 +125,6 @@ public final class Coordination implements AutoCloseable {
                 .members(members)
                 .directory(directory)
                 .set("foreignFiles", "true")
-                .admission(Admission.ANY)
                 .transport(transport));
     }
 

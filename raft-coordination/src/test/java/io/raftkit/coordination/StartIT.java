@@ -1,12 +1,18 @@
 package io.raftkit.coordination;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.RaftNode;
+import io.raftkit.client.ClientPort;
+import io.raftkit.client.ClientPortOptions;
+import io.raftkit.error.TransportException;
 import io.raftkit.fixtures.Eventually;
 import io.raftkit.memory.MemoryNetwork;
 import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
+import io.raftkit.testkit.contract.LoopbackPorts;
+import io.raftkit.transport.netty.NettyTransport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three processes that {@link Coordination#start}. */
+/** Processes that {@link Coordination#start}. */
 class StartIT {
     private final MemoryNetwork network = new MemoryNetwork();
     private final List<Coordination> all = new ArrayList<>();
@@ -35,6 +41,18 @@ class StartIT {
                         .levels()
                         .features()
                 >= Levels.SESSIONS;
+    }
+
+    @Test
+    void aClientPortWithTokensIsRefusedBecauseItsClientsCouldJoin() {
+        all.add(Coordination.start(directory, NettyTransport.create(), "n1", "n1=127.0.0.1:" + LoopbackPorts.next()));
+        RaftNode node = all.get(0).server().node();
+        ClientPortOptions tokens = ClientPortOptions.DEFAULTS.tokens("the-token-to-read", "the-token-to-write");
+
+        assertThatThrownBy(() -> ClientPort.open(node, "127.0.0.1:" + LoopbackPorts.next(), tokens)
+                        .close())
+                .isInstanceOf(TransportException.class)
+                .hasMessageContaining("a client could join as a member");
     }
 
     /** The first session of a cluster needs all members, so it is opened while they all run. */
