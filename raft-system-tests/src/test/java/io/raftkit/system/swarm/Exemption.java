@@ -37,16 +37,16 @@ public enum Exemption {
             "guides/VERSIONS.md#what-raftkit-cannot-detect"),
     REPLAY_WITHOUT_CHECKPOINT(
             "a release without its guard replays old commands, on a member with an alarm or no snapshots",
-            "reference/SETTINGS.md#checkpoints"),
+            "guides/VERSIONS.md#checkpoints"),
     PEERS_IN_MINORITY(
             "a member stops at a removed command, because its peers report differing results and give no snapshot",
-            "reference/VERSION_RULES.md#removed-commands"),
+            "guides/VERSIONS.md#removed-commands"),
     REMOVED_COMMAND_AFTER_ALARM(
             "a member with an alarm saves no checkpoint, and stops at a removed command if it can get no snapshot",
-            "reference/VERSION_RULES.md#removed-commands"),
+            "guides/VERSIONS.md#removed-commands"),
     ROLLOUT_WITHOUT_WITNESS(
             "a release without its guard is not outvoted, because a voter got a snapshot during another member's alarm",
-            "reference/VERSION_RULES.md#undetected-changes"),
+            "guides/VERSIONS.md#what-raftkit-cannot-detect"),
     OUTRUN_TRANSFER(
             "with a tiny transferLogBytes, new snapshots displace the one being sent, so the clients pause",
             "guides/SNAPSHOTS.md#transfer-to-another-server"),

@@ -15,7 +15,7 @@ import java.util.function.ToLongFunction;
 
 /**
  * Once version 2 is active, a further release changes the logic, and perhaps the types too. It is rolled out in a healthy
- * cluster, and perhaps rolled back once. Checks the three rules of VERSION_RULES.md, except in the cases that it lists.
+ * cluster, and perhaps rolled back once. Checks the three rules of VERSIONS.md, except in the cases that it lists.
  */
 final class ThirdRelease extends Feature {
     private static final String KEEPS_HISTORY = "History Is Not Rewritten";
@@ -58,7 +58,7 @@ final class ThirdRelease extends Feature {
         application.latest = 3;
         application.logic = logic;
         Replica first = anyOf(swarm.members(group)).orElseThrow();
-        // No peer then has a state to give, so VERSION_RULES.md requires a saved state to remove a command.
+        // No peer then has a state to give, so VERSIONS.md requires a saved state to remove a command.
         boolean isAtOnce = logic == Logic.DELETES_OLD_GUARD
                 && random.nextBoolean()
                 && (savesState() || application.third.equals(application.second));
