@@ -6,6 +6,9 @@ import java.util.function.Supplier;
 /**
  * Tells the testkit about results that a typed state machine cannot encode. The answer itself cannot: it is the same as
  * for a null result, which is allowed, and a wrapper may change it. So the listener is thread-local.
+ *
+ * <p>Set by {@code StateMachineUnderTest} and {@code ObservedStateMachine} of the testkit. {@code Answers} reports to
+ * it.
  */
 public final class LostResults {
     private static final ThreadLocal<Consumer<Throwable>> LISTENER = ThreadLocal.withInitial(() -> cause -> {});

@@ -3,6 +3,9 @@ package io.raftkit.shapes;
 /**
  * Marks a thread that is applying an entry or restoring a snapshot. Codecs skip their newer checks on such a thread,
  * because all releases must produce the same state.
+ *
+ * <p>Set by {@code ReplicatedState} around {@code apply}, and by {@code SnapshotScope} around {@code restore}. Read by
+ * {@code CommandScope}, {@code Format}, {@code OmittedFields} and {@code ProtobufCodec}.
  */
 public final class ApplyScope {
     private static final ThreadLocal<boolean[]> ENTERED = ThreadLocal.withInitial(() -> new boolean[1]);

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  * Finds out which nested state machine (layer) would decode a command, and which bytes it would receive. Wrappers may
  * route and unpack commands, so the probe calls {@link StateMachine#check}: no other call sends a command through the
  * wrappers without changing the state.
+ *
+ * <p>A thread-local scope marks that call as a probe. Set by {@code ReplicatedState}, {@code LocalSchemas} and
+ * {@code TypedCommand}. Read by {@code ProtocolStateMachine}.
  */
 public final class CommandProbe {
     private static final ThreadLocal<@Nullable List<Arrival>> CURRENT = new ThreadLocal<>();

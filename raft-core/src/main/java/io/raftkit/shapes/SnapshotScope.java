@@ -13,6 +13,11 @@ import org.jspecify.annotations.Nullable;
  * Version information for the snapshot that the current thread captures, writes or restores. It is thread-local because
  * state machine wrappers written by applications would not forward extra arguments.
  *
+ * <p>Set by {@code ReplicatedState} and {@code StateHasher}, with a scope from {@code LocalSchemas}.
+ * {@code AbsentMachine} replaces it to restore a state of an earlier version; {@code AbsentMachine} and
+ * {@code NamedMachine} also suspend it. Read by those two, and by {@code AbsentMachines}, {@code SnapshotVersion},
+ * {@code DeclaredStateMachine}, {@code MappedCodec} and {@code OmittedFields}.
+ *
  * @param versionInForce the active application version at the snapshot's last entry
  * @param ownVersion the version of this node's application
  * @param recorded for each {@link SchemaProvider#stateType}, the active schema at that entry, if one is recorded

@@ -5,6 +5,8 @@ import java.util.function.Supplier;
 /**
  * Marks a thread that decodes a stored value, a result or an event. These have no recorded schema, so codecs look for
  * renamed fields. It is thread-local, so that it reaches a JSON codec inside an application's own codec.
+ *
+ * <p>Set by {@code ReplicatedMap}, {@code Queries} and {@code TypedClient}. Read by {@code MappedCodec}.
  */
 public final class StoredScope {
     private static final ThreadLocal<Boolean> ENTERED = ThreadLocal.withInitial(() -> false);

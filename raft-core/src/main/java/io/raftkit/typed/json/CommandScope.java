@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
  * Marks a thread that is decoding a command. JSON codecs are then strict, so that no node ignores data that another
  * node acts on. The flag is thread-local instead of a {@code Codec} method, because applications wrap the JSON codecs
  * in their own codecs, which delegate only {@code decode}.
+ *
+ * <p>The codecs are stricter still while a new command is checked. Set by {@code CommandReader} and
+ * {@code MappedCodec}. Read by {@code MappedCodec}, {@code BitSets} and {@code ProtobufCodec}.
  */
 public final class CommandScope {
     private enum Purpose {

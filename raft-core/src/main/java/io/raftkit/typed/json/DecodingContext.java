@@ -8,7 +8,12 @@ import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The context for decoding one value. Handles unknown fields, and tracks the application version the value needs. */
+/**
+ * The context for decoding one value. Handles unknown fields, and tracks the application version the value needs.
+ *
+ * <p>Set by {@code Format}, for each value that it decodes. Read by {@code Jackson2Module}, {@code Jackson3Module} and
+ * {@code Versions}.
+ */
 final class DecodingContext {
     /** Thread-local, because Jackson's own context is replaced when a custom deserializer calls the mapper. */
     private static final ThreadLocal<@Nullable DecodingContext> CURRENT = new ThreadLocal<>();

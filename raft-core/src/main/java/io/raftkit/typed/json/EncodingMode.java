@@ -3,7 +3,12 @@ package io.raftkit.typed.json;
 import io.raftkit.model.Bytes;
 import java.util.function.Supplier;
 
-/** The kind of value that a thread is encoding. Thread-local, so that it reaches JSON codecs inside other codecs. */
+/**
+ * The kind of value that a thread is encoding. Thread-local, so that it reaches JSON codecs inside other codecs.
+ *
+ * <p>Set by {@code Protocol} for commands, by {@code Queries} for queries, and by {@code ProtocolStateMachine} for
+ * results. Read by {@code Format}, {@code OmittedFields}, {@code FixedOrder} and {@code BitSets}.
+ */
 public enum EncodingMode {
     /**
      * A value that has none of the other modes. Encoded as in release 0.3.0 unless that loses data, because stores

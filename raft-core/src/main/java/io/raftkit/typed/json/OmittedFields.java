@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * Decides which fields with {@code Since} to omit from an encoded value, so that earlier versions can read it. A field
  * is omitted if it is unset (or empty, in a command) and the value decodes the same without it. That takes a round trip
  * to verify, because a constructor, an initializer or an annotation may supply a default.
+ *
+ * <p>Each attempt at encoding is a thread-local scope, which {@code Format} sets through {@code encode}. The field
+ * writers of {@code Jackson2Module} and {@code Jackson3Module} read it through {@code NewField.isLeftOut}.
  */
 final class OmittedFields {
     private static final ThreadLocal<@Nullable OmittedFields> CURRENT = new ThreadLocal<>();
