@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 /** The listings in {@code docs/guides/DAGGER.md} are compiled, and the modules that it names exist. */
 class DaggerGuideTest {
     private static final Path PAGE = Path.of("../docs/guides/DAGGER.md");
-    private static final Path EXAMPLES = Path.of("../raft-examples/src/main/java/io/raftkit/examples/dagger");
     private static final Pattern LISTING = Pattern.compile("(?s)```java\n(.*?)```");
     private static final Pattern MODULE = Pattern.compile("(?m)^\\| `(\\w+Module)` \\| `([\\w.]+)` \\|");
 
@@ -28,16 +27,18 @@ class DaggerGuideTest {
                 .with(node -> node.config(config).applicationVersion(2));
     }
 
+    /** {@link ProgramsIT} builds and runs the listing with a main method. */
     @Test
     void listingsEqualTheCompiledSource() throws IOException {
-        String compiled = withoutSpaces(Files.readString(EXAMPLES.resolve("KeyValueApp.java"))
-                + Files.readString(Path.of("src/test/java", getClass().getName().replace('.', '/') + ".java")));
+        Path source = Path.of("src/test/java", getClass().getName().replace('.', '/') + ".java");
+        String compiled = withoutSpaces(Files.readString(source));
         List<String> printed = LISTING.matcher(Files.readString(PAGE))
                 .results()
+                .filter(listing -> !listing.group(1).contains("void main("))
                 .map(listing -> withoutSpaces(listing.group(1)))
                 .toList();
         assertThat(printed)
-                .hasSize(2)
+                .hasSize(1)
                 .allSatisfy(listing -> assertThat(compiled).contains(listing));
     }
 

@@ -290,6 +290,7 @@ class ProgramsIT {
     /** Follows "Combine modules" with Maven, so that the dependencies and the processor are tested too. */
     private Path buildWithModules() throws Exception {
         String page = "docs/guides/USING.md";
+        String dagger = "docs/guides/DAGGER.md";
         Path project = directory.resolve("modules");
         String modules = String.join(
                 "</artifactId></dependency><dependency><groupId>io.raftkit</groupId><artifactId>",
@@ -302,12 +303,12 @@ class ProgramsIT {
                 project.resolve("pom.xml"),
                 listing("docs/guides/TUTORIAL.md", "<project")
                         .replace("raft-server", modules)
-                        .replace(compiler, compiler + listing(page, "dagger-compiler")));
+                        .replace(compiler, compiler + listing(dagger, "dagger-compiler")));
         SeparateMaven.write(project.resolve("src/main/java/Counter.java"), example("Counter"));
         for (String name : List.of("WithBuilder", "WithDagger", "WithPorts")) {
             SeparateMaven.write(
                     project.resolve("src/main/java/" + name + ".java"),
-                    withFreePorts("modules", listing(page, "class " + name)));
+                    withFreePorts("modules", listing(name.equals("WithDagger") ? dagger : page, "class " + name)));
         }
         String goals = listing(page, "mvn compile").replaceFirst("(?s)mvn ([^\n]*).*", "$1");
         new SeparateMaven(directory, TutorialIT.MODULES).run(project, goals.split(" ", -1));
