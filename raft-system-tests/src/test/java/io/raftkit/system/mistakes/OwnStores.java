@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/** The procedures with log and snapshots in SQLite: see CHANGE_STORES.md. They end with the default stores. */
+/** The procedures with log and snapshots in SQLite: see STORAGE.md. They end with the default stores. */
 final class OwnStores {
     private OwnStores() {}
 
