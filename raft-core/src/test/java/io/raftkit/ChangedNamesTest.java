@@ -389,6 +389,39 @@ class ChangedNamesTest {
     }
 
     @Test
+    void aStateMachineThatWasOmittedBeforeTheFirstRecordOfNamesMayReturn() {
+        startAll(() -> named("a", "b", 0));
+        write(machine("n1", "b"), "y");
+        features = Levels.NEWEST;
+        IDS.forEach(id -> restart(id, named("a", "c", 2)));
+
+        restart("n1", named("a", "b", 0));
+
+        assertThat(cluster.node("n1").failure()).isEmpty();
+    }
+
+    @Test
+    void aNewMemberIsNotComparedWithTheNamesOfFormerReleases() {
+        features = Levels.NEWEST;
+        startAll(() -> named("a", "b", 0));
+        for (int i = 0; i < 8; i++) { // so that the log arrives in several parts
+            write(machine("n1", "b"), "y".repeat(500_000));
+        }
+        IDS.forEach(id -> restart(id, StateMachines.of("a", new Text()).removed("b")));
+        IDS.forEach(id -> restart(id, named("a", "c", 0)));
+
+        RaftNode added = cluster.start(
+                "n4",
+                node -> node.stateMachine(named("a", "c", 0))
+                        .applicationVersion(2)
+                        .join(VirtualCluster.endpoint("n4"), VirtualCluster.endpoint("n1")));
+        cluster.pass(Duration.ofSeconds(10));
+
+        assertThat(added.failure()).isEmpty();
+        assertThat(read(added)).isEqualTo("x");
+    }
+
+    @Test
     void restoredByNameAcceptsAnotherFirstForGood() {
         features = Levels.NEWEST;
         startAll(() -> named("a", "b", 0));

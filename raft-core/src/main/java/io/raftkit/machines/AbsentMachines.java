@@ -55,6 +55,10 @@ public final class AbsentMachines implements RiskSource {
         return parts.isEmpty();
     }
 
+    List<String> names() {
+        return parts.keySet().stream().map(MachinePrefix::name).toList();
+    }
+
     /** Whether this state machine is tracked as absent, or was declared with {@code StateMachines.removed}. */
     public boolean knows(MachinePrefix address) {
         return parts.containsKey(address) || isRemoved.test(address);

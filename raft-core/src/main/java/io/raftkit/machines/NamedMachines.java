@@ -70,6 +70,11 @@ public final class NamedMachines extends AbstractList<StateMachine> implements R
                 .toList();
     }
 
+    /** The names that the log or a snapshot has, and this server lacks. Call it on the apply loop. */
+    public List<String> absentNames() {
+        return absent.names();
+    }
+
     /** Whether the application has declared that the state machine with this name is gone. */
     public boolean isRemoved(String name) {
         return absent.isRemoved(MachinePrefix.of(name));

@@ -37,10 +37,11 @@ public record MachineNames(int version, Set<String> first, Set<String> active, S
     Optional<MachineNames> additionOf(NamedMachines own, int activeVersion) {
         List<String> names = own.namesActiveIn(activeVersion);
         List<String> gone = lackedBy(own).filter(own::isRemoved).toList();
+        // A state machine that was omitted before the first record may return.
+        Set<String> had = union(Set.copyOf(names), Set.copyOf(own.absentNames()));
         return first.contains(names.get(0)) && active.containsAll(names) && gone.isEmpty()
                 ? Optional.empty()
-                : Optional.of(
-                        new MachineNames(activeVersion, Set.of(names.get(0)), Set.copyOf(names), Set.copyOf(gone)));
+                : Optional.of(new MachineNames(activeVersion, Set.of(names.get(0)), had, Set.copyOf(gone)));
     }
 
     /** Why {@code own} would misread the data that was written under these names; empty if it would not. */
