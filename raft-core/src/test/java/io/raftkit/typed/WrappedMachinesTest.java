@@ -184,12 +184,14 @@ class WrappedMachinesTest extends DepositVersions {
         StateMachine calculator = new Minimal(new Alarms());
         Alarms part = new Alarms();
 
-        check(new Text() {
+        StateMachine holder = new Echo() {
             @Override
             public Bytes query(Bytes query) {
                 return calculator.query(query);
             }
-        });
+        };
+        check(holder);
+        check(new Minimal(holder));
         check(new Text() {
             @Override
             public Capture capture() {
