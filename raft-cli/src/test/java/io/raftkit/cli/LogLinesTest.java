@@ -60,7 +60,7 @@ class LogLinesTest {
 
     @Test
     void ordinaryExceptionKeepsItsType() {
-        log.error("stops", new IllegalStateException("cannot apply", new IOException("no space")));
+        log.error("stops", new IllegalStateException("cannot apply", new IOException("bad JSON\n at line 1")));
         assertThat(lines.list.get(0).getThrowableProxy().getClassName()).isEqualTo("java.lang.IllegalStateException");
     }
 }

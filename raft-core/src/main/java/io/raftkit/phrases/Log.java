@@ -84,7 +84,8 @@ public final class Log {
     /** The failure itself, or a copy if its stack trace would show a message that needs escaping. */
     private static Throwable printable(Throwable failure, Set<Throwable> enclosing) {
         enclosing.add(failure); // causes can form a cycle
-        String text = failure.toString() + failure.getMessage(); // backends print one or the other
+        // Backends print one text or the other. An indented line, as in Jackson's messages, cannot pass for a new one.
+        String text = (failure.toString() + failure.getMessage()).replaceAll("\r?\n[ \t]+", " ");
         boolean isPrintable = Quoting.line(text).equals(text);
         Throwable copy = new Escaped(failure);
         Throwable cause = failure.getCause();
