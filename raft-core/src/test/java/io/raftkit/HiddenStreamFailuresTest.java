@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /** An operation fails with its stream, although the state machine hides the exception. */
 class HiddenStreamFailuresTest {
+    @SuppressWarnings("StaticAssignmentOfThrowable") // the tests check its identity
     private static final IOException OUTAGE = new IOException("the store is not available");
 
     private static final class Lines extends Text {

@@ -26,6 +26,7 @@ public record NodePorts(
         Admission admission,
         HostServices hosting) {
     /** Works like {@link Admission#ANY}, but shows that the application has not decided on it. */
+    @SuppressWarnings("UnnecessaryMethodReference") // it must be another object
     public static final Admission NO_ADMISSION_CHOSEN = Admission.ANY::objection;
 
     public NodePorts {

@@ -53,6 +53,7 @@ class EmptyMessagesTest {
         }
     }
 
+    @SuppressWarnings("JUnitMethodInvoked") // the contract is under test
     private static void run(Supplier<StateMachine> machines, Bytes command) {
         new StateMachineContract() {
             @Override

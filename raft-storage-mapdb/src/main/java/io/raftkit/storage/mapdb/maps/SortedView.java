@@ -213,7 +213,7 @@ final class SortedView<K, V> extends MapView<K, V> implements SortedStateMap<K, 
 
     @Override
     public SortedView<K, V> descendingMap() {
-        return new SortedView<>(tree, serializer, -step, last, first);
+        return new SortedView<>(tree, serializer, -step, /* first= */ last, /* last= */ first);
     }
 
     /** Checks a new bound against the present one on the same side, as {@code ConcurrentSkipListMap} does. */
