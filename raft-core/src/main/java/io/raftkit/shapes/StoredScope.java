@@ -1,30 +1,35 @@
 package io.raftkit.shapes;
 
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Marks a thread that decodes a stored value, a result or an event. These have no recorded schema, so codecs look for
- * renamed fields. It is thread-local, so that it reaches a JSON codec inside an application's own codec.
+ * Marks a thread that decodes a stored value or a result. These have no recorded schema, so codecs look for renamed
+ * fields. It is thread-local, so that it reaches a JSON codec inside an application's own codec.
  *
- * <p>Set by {@code ReplicatedMap}, {@code Queries} and {@code TypedClient}. Read by {@code MappedCodec}.
+ * <p>Set by {@code ReplicatedMap} and {@code Queries}. Read by {@code MappedCodec}.
  */
-public final class StoredScope {
-    private static final ThreadLocal<Boolean> ENTERED = ThreadLocal.withInitial(() -> false);
+public enum StoredScope {
+    /** The value of a map. */
+    VALUE,
+    /** The result of a command or query. */
+    RESULT;
 
-    private StoredScope() {}
+    private static final ThreadLocal<@Nullable StoredScope> CURRENT = new ThreadLocal<>();
 
     /** Runs a decoder in this scope. */
-    public static <T> T read(Supplier<T> decoder) {
-        boolean outer = ENTERED.get();
-        ENTERED.set(true);
+    public <T> T read(Supplier<T> decoder) {
+        StoredScope outer = CURRENT.get();
+        CURRENT.set(this);
         try {
             return decoder.get();
         } finally {
-            ENTERED.set(outer);
+            CURRENT.set(outer);
         }
     }
 
-    public static boolean isEntered() {
-        return ENTERED.get();
+    /** The scope of this thread, if any. */
+    public static @Nullable StoredScope current() {
+        return CURRENT.get();
     }
 }

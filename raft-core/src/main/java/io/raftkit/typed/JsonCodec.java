@@ -33,9 +33,12 @@ import java.lang.reflect.Type;
  * Outside commands, it is also ignored if your mapper or {@code ignoreUnknown = true} says so. While a node restores a
  * snapshot, it is also ignored if it is empty or the snapshot is of an earlier version, unless it looks renamed.
  *
- * <p>With any mapper, a client refuses a result, answer or event in which a field looks renamed: a record has an
- * unknown field whose value is not null, zero, false or empty, and lacks a known field of the same JSON type. A known
- * field does not count if it has {@link Since} or is omitted when null, because the node may just have left it unset.
+ * <p>A client refuses a result or answer in which a field looks renamed, even with a lenient mapper: a record lacks a
+ * primitive field, and has an unknown field of the same JSON type whose value is not zero or false. Removing one such
+ * field and adding another gives the same bytes, and is refused too. Adding a field is more common than renaming one,
+ * so the client reads a missing field as unset if it is not primitive, has {@link Since}, is omitted at its default,
+ * or its class has {@code ignoreUnknown = true}. Events are not checked, because they outlive the fields of their
+ * release. To refuse every value that lacks a field of a record, use {@code @JsonProperty(required = true)}.
  *
  * <p>{@link #check} rejects a fraction such as 5.99 in an integer field, whereas {@link #decode} truncates it. When
  * called while a node applies a command, {@code check} accepts the fraction too.
@@ -57,7 +60,10 @@ import java.lang.reflect.Type;
  *       subtypes that the mapper cannot list.
  *   <li>A private field without a getter, likewise, if it holds data while a decoded copy keeps the initial value.
  *       A field is exempt if it is transient, has a Jackson annotation or "cache" in its name, is ignored by
- *       {@code equals}, is computed by a getter or a method of its name, or only indexes values of other fields.
+ *       {@code equals}, is computed by a getter, only indexes values of other fields, or has the type of a getter or
+ *       setter that is excluded from the JSON. If the class has other methods than getters and setters, they may
+ *       compute the field, so it counts only if an accessor has its name or a constructor has a spare parameter of its
+ *       type. A local value that a constructor, a setter or another class assigns looks like data: make it transient.
  *   <li>A {@code BitSet} with bits in a command: use {@code long[]}. Elsewhere it keeps its bits.
  *   <li>A key of a map that cannot be created from a string: use a list of records, or give the key a {@code
  *       @JsonValue} and a constructor that takes it. A key with such a constructor, but with neither {@code @JsonValue}

@@ -27,7 +27,7 @@ public record Queries<Q, A>(Codec<Q> queries, Codec<A> answers) {
 
     /** Decodes a result, ignoring fields that a later application version has added, unless they look renamed. */
     A answer(Bytes encoded) {
-        return StoredScope.read(() -> decodeOrLegacy(answers, answers::decodeEarlier, Answers.result(encoded)));
+        return StoredScope.RESULT.read(() -> decodeOrLegacy(answers, answers::decodeEarlier, Answers.result(encoded)));
     }
 
     /**

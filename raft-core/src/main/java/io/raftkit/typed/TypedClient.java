@@ -6,7 +6,6 @@ import io.raftkit.RaftAccess;
 import io.raftkit.Session;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Published;
-import io.raftkit.shapes.StoredScope;
 import io.raftkit.spi.RequestFuture;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -123,7 +122,12 @@ public final class TypedClient<C, Q, R> implements AutoCloseable {
         });
     }
 
-    /** Queries the state linearizably. See {@link RaftAccess#query}. */
+    /**
+     * Queries the state linearizably. See {@link RaftAccess#query}.
+     *
+     * @throws IllegalArgumentException if the query cannot be encoded. Like {@link #propose(Object)}, all methods that
+     *     take a query then throw, instead of returning a failed future
+     */
     public CompletableFuture<R> query(Q query) {
         return query(query, Consistency.LINEARIZABLE);
     }
@@ -173,9 +177,9 @@ public final class TypedClient<C, Q, R> implements AutoCloseable {
         long index = 0;
         for (Published entry : published) {
             try {
-                // decodeEarlier ignores fields that a later version has added, unless they look renamed.
-                events.addAll(StoredScope.read(
-                        () -> entry.events().stream().map(codec::decodeEarlier).toList()));
+                // decodeEarlier ignores fields that another version has. The feed does not look for renamed fields: an
+                // old event would stop it for good once one field was removed and another added.
+                events.addAll(entry.events().stream().map(codec::decodeEarlier).toList());
                 index = entry.index();
             } catch (RuntimeException e) {
                 if (index > 0) {

@@ -10,8 +10,10 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.raftkit.model.Bytes;
 import java.time.LocalDate;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -61,8 +63,8 @@ class HiddenFieldsTest {
             return amount;
         }
 
-        boolean send() {
-            throw new AssertionError("the codec must not call this");
+        void tag(String tag) {
+            tags.add(tag);
         }
     }
 
@@ -93,6 +95,132 @@ class HiddenFieldsTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> queries.encode(deposit(each -> each.amount = 500)))
                 .withMessageContaining("Deposit.amount");
+    }
+
+    /** Has data beside values that its methods compute. */
+    static final class Order {
+        static final List<String> CALLS = new ArrayList<>();
+
+        public long id;
+        public String path = "a/b";
+        private long sum;
+        private @Nullable List<String> parts;
+        private final Map<String, Integer> positions = new HashMap<>();
+        private boolean validated;
+        private @Nullable Money fee;
+        private int priority;
+        private final Set<String> tags = new HashSet<>();
+
+        Order() {}
+
+        Order(long id, @Nullable Money charge) {
+            this.id = id;
+            fee = charge;
+        }
+
+        int priority() {
+            return priority;
+        }
+
+        void addTag(String tag) {
+            tags.add(tag);
+        }
+
+        long total() {
+            sum = sum == 0 ? path.length() : sum;
+            return sum;
+        }
+
+        int find(String segment) {
+            List<String> segments = parts == null ? List.of(path.split("/", -1)) : parts;
+            parts = segments;
+            return positions.computeIfAbsent(segment, segments::indexOf);
+        }
+
+        void validate() {
+            validated = true;
+        }
+
+        boolean send() {
+            return CALLS.add("send");
+        }
+
+        @SuppressWarnings("UnusedMethod") // the codec must not call it either
+        private boolean getNextId() {
+            return CALLS.add("getNextId");
+        }
+    }
+
+    @Test
+    void valueThatAnyMethodComputesIsAccepted() {
+        Order order = new Order(7, null);
+        assertThat(order.total() + order.find("b")).isEqualTo(4);
+        order.validate();
+
+        assertThat(deliver(Order.class, order).total()).isEqualTo(3);
+    }
+
+    @Test
+    void dataBesideComputedValuesIsRefusedWithoutCallingOtherMethodsThanGetters() {
+        Order urgent = new Order();
+        urgent.priority = 1;
+        Order tagged = new Order();
+        tagged.addTag("gift");
+
+        assertRefused(Order.class, new Order(7, new Money(5)), "Order.fee");
+        assertRefused(Order.class, urgent, "Order.priority");
+        assertRefused(Order.class, tagged, "Order.tags");
+        assertThat(Order.CALLS).isEmpty();
+    }
+
+    abstract static class Memo {
+        protected int memo;
+    }
+
+    static final class Printed extends Memo {
+        public String account = "alice";
+
+        @Override
+        public String toString() {
+            memo = account.length();
+            return account;
+        }
+    }
+
+    @Test
+    void inheritedFieldThatAGetterOfTheSubclassComputesIsAccepted() {
+        Printed printed = new Printed();
+        assertThat(printed).hasToString("alice");
+
+        assertThat(deliver(Printed.class, printed)).hasToString("alice");
+    }
+
+    static final class Login {
+        public String account = "alice";
+        private String secret = "";
+        private int digits;
+        private long amount;
+
+        @JsonIgnore
+        public String getPassword() {
+            return secret;
+        }
+
+        @JsonProperty(access = JsonProperty.Access.WRITE_ONLY)
+        public void setPin(int pin) {
+            digits = pin;
+        }
+    }
+
+    @Test
+    void fieldBehindAnExcludedAccessorIsAcceptedAndOthersAreNot() {
+        Login login = new Login();
+        login.secret = "open";
+        login.setPin(1234);
+        assertThat(deliver(Login.class, login).getPassword()).isEmpty();
+
+        login.amount = 500;
+        assertRefused(Login.class, login, "Login.amount");
     }
 
     static final class Created {

@@ -2,11 +2,11 @@ package io.raftkit.typed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
@@ -57,6 +57,19 @@ class RenamedFieldsTest {
     @JsonInclude(JsonInclude.Include.NON_NULL)
     record Sparse(@Nullable Integer max) {}
 
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record SparsePrimitive(int max) {}
+
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    static final class Preset {
+        public @Nullable Integer max = 10;
+
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+        public int min = 1;
+    }
+
+    record Required(@JsonProperty(required = true) String note) {}
+
     record Named(String firstName, int max) {}
 
     record Times(ZoneId zone, ZoneOffset offset, LocalDate day, Duration length, Year year, Month month) {}
@@ -66,7 +79,7 @@ class RenamedFieldsTest {
     record Cap(int max) implements Rule {}
 
     private static <T> T read(Codec<T> codec, String json) {
-        return StoredScope.read(() -> codec.decodeEarlier(bytes(json)));
+        return StoredScope.VALUE.read(() -> codec.decodeEarlier(bytes(json)));
     }
 
     private static Bytes bytes(String json) {
@@ -173,17 +186,19 @@ class RenamedFieldsTest {
     void aFieldThatIsOmittedWhileUnsetIsNoEvidence(Flavour flavour) {
         assertThat(read(flavour.of(Later.class), LIMIT)).isEqualTo(new Later(0));
         assertThat(read(flavour.of(Sparse.class), LIMIT)).isEqualTo(new Sparse(null));
+        assertThat(read(flavour.of(Preset.class), LIMIT).max).isEqualTo(10);
+        assertThat(result(flavour.of(Preset.class), LIMIT).min).isEqualTo(1);
     }
 
     @ParameterizedTest
     @EnumSource
-    void aRenamedFieldOfAResultIsRefusedHoweverLenientTheCodec(Flavour flavour) {
-        Codec<Tolerant> tolerant = flavour.of(Tolerant.class);
+    void aRenamedPrimitiveOfAResultIsRefusedHoweverLenientTheMapper(Flavour flavour) {
+        Codec<Renamed> lenient = Flavour.JACKSON_2_SPRING_MAPPER.of(Renamed.class);
         for (Codec<?> codec : List.of(
                 flavour.of(Renamed.class),
-                tolerant,
-                Codec.of(tolerant::encode, tolerant::decode),
-                Codec.of(tolerant::encode, tolerant::decodeLegacy))) {
+                flavour.of(SparsePrimitive.class),
+                Codec.of(lenient::encode, lenient::decode),
+                Codec.of(lenient::encode, lenient::decodeLegacy))) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> result(codec, LIMIT))
                     .withMessageContainingAll(".limit", "max", "@JsonAlias");
@@ -203,12 +218,30 @@ class RenamedFieldsTest {
         assertThat(result(flavour.of(Replaced.class), LIMIT)).isEqualTo(new Replaced(0));
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void aClassThatIgnoresUnknownFieldsIsNotChecked(Flavour flavour) {
+        assertThat(result(flavour.of(Tolerant.class), LIMIT)).isEqualTo(new Tolerant(0));
+        assertThat(result(flavour.of(new GenericType<Box<Tolerant>>() {}), "{'now':" + LIMIT + "}"))
+                .isEqualTo(new Box<>(new Tolerant(0)));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aNodeThatOmitsNullsMayAddAFieldToAResult(Flavour flavour) {
+        assertThat(result(flavour.of(Named.class), "{'max':1,'region':'eu'}").firstName())
+                .isNull();
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> result(flavour.of(Required.class), "{'region':'eu'}"))
+                .withMessageContaining("note");
+    }
+
     private static <T> T result(Codec<T> codec, String json) {
         return new Protocol<>(Codec.TEXT, Codec.TEXT, codec).result(Answers.done(bytes(json)));
     }
 
     @Test
-    void aRenamedFieldOfAnEventStopsTheFeed() {
+    void anOldEventDoesNotStopTheFeedAfterItsFieldsWereReplaced() {
         StateMachine publisher = Ledger.protocol(Codec.TEXT).stateMachine(new Ledger<>(any -> 0) {
             @Override
             public Long apply(ApplyContext context, String command) {
@@ -222,14 +255,12 @@ class RenamedFieldsTest {
                     builder -> builder.members(List.of(VirtualCluster.endpoint("n1")))
                             .stateMachine(publisher));
             var client = Ledger.protocol(Codec.TEXT).client(node);
-            cluster.get(client.propose("{'max':1,'limit':500}"));
             cluster.get(client.propose(LIMIT));
+            cluster.get(client.propose("{'max':1}"));
 
-            Indexed<List<Renamed>> first = cluster.get(client.events(0, JsonCodec.of(Renamed.class)));
-
-            assertThat(first.value()).containsExactly(new Renamed(1));
-            assertThatThrownBy(() -> cluster.get(client.events(first.index(), JsonCodec.of(Renamed.class))))
-                    .hasMessageContainingAll("an event of entry", "Renamed.limit");
+            assertThat(cluster.get(client.events(0, JsonCodec.of(Renamed.class)))
+                            .value())
+                    .containsExactly(new Renamed(0), new Renamed(1));
         }
     }
 

@@ -4,8 +4,10 @@ import io.raftkit.model.Bytes;
 import io.raftkit.shapes.ApplyScope;
 import io.raftkit.shapes.Schema;
 import java.lang.reflect.Type;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -43,6 +45,7 @@ final class Format<T> {
     private final @Nullable Mapper withGetters;
 
     private final Map<Class<?>, Set<String>> written = new ConcurrentHashMap<>();
+    private final IdentityHashMap<Schema.Node, Class<?>> records = new IdentityHashMap<>();
     private @Nullable Schema schema;
 
     /**
@@ -76,10 +79,15 @@ final class Format<T> {
     synchronized Schema schema() {
         Schema known = schema;
         if (known == null) {
-            known = SchemaAnalysis.of(type, mapper, this::writtenNames);
+            known = SchemaAnalysis.of(type, mapper, this::writtenNames, records::put);
             schema = known;
         }
         return known;
+    }
+
+    /** How the original mapper treats a record of the {@link #schema}. */
+    synchronized Shape shapeOf(Schema.Node record) {
+        return legacy.shape(Objects.requireNonNull(records.get(record)));
     }
 
     Bytes encode(T value) {

@@ -3,14 +3,11 @@ package io.raftkit.typed.json;
 import com.fasterxml.jackson.annotation.JsonIgnoreType;
 import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import java.lang.reflect.Field;
-import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.time.temporal.Temporal;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Date;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -53,33 +50,8 @@ final class HiddenFields {
         if (lacking.isEmpty() || copies.isEmpty() || originals.equals(copies)) {
             return false;
         }
-        copies.forEach(each -> fillLazyFields(field.getDeclaringClass(), each));
+        copies.forEach(each -> new Accessors(each.getClass()).callGetters(each));
         return copies.stream().allMatch(each -> isInitial(field, each)) && !isIndex(field, originals, copy);
-    }
-
-    /**
-     * Calls the methods that may compute lazy fields: getters, and accessors such as {@code total()} for
-     * {@code cachedTotal}. Any other method could have an effect beyond the copy.
-     */
-    private static void fillLazyFields(Class<?> owner, Object copy) {
-        Set<String> accessors = Contents.fields(owner)
-                .map(field -> field.getName().toLowerCase(Locale.ROOT).replaceAll("^(_|lazy|cached)|cache$", ""))
-                .collect(Collectors.toSet());
-        for (Method method : owner.getDeclaredMethods()) {
-            boolean isAccessor = method.getName().matches("hashCode|toString|(get|is)\\p{Lu}.*")
-                    || accessors.contains(method.getName().toLowerCase(Locale.ROOT));
-            if (isAccessor
-                    && method.getParameterCount() == 0
-                    && method.getReturnType() != void.class
-                    && !Modifier.isStatic(method.getModifiers())
-                    && method.trySetAccessible()) {
-                try {
-                    Object unused = method.invoke(copy);
-                } catch (ReflectiveOperationException e) {
-                    // The method may fail because a field was dropped.
-                }
-            }
-        }
     }
 
     /** Whether the field is unset, or has the constant that it has in a new instance. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
@@ -212,6 +213,28 @@ record Jackson2Shape(ObjectMapper json, JavaType type) implements Shape {
         JsonIgnoreProperties.Value listed =
                 config.getDefaultPropertyIgnorals(raw(), AnnotatedClassResolver.resolve(config, type, config));
         return listed == null || listed.getAllowGetters() ? Set.of() : listed.findIgnoredForDeserialization();
+    }
+
+    @Override
+    public boolean ignoresUnknown() {
+        var config = json.getDeserializationConfig();
+        JsonIgnoreProperties.Value listed =
+                config.getDefaultPropertyIgnorals(raw(), AnnotatedClassResolver.resolve(config, type, config));
+        return listed != null && listed.getIgnoreUnknown();
+    }
+
+    @Override
+    public JsonInclude.Include inclusion(String field) {
+        var config = json.getSerializationConfig();
+        BeanDescription bean = config.introspect(type);
+        JsonInclude.Value ofClass = bean.findPropertyInclusion(config.getDefaultPropertyInclusion(raw()));
+        return bean.findProperties().stream()
+                .filter(each -> each.getName().equals(field))
+                .map(each -> config.getDefaultInclusion(raw(), each.getRawPrimaryType(), ofClass)
+                        .withOverrides(each.findInclusion()))
+                .findFirst()
+                .orElse(ofClass)
+                .getValueInclusion();
     }
 
     @Override

@@ -1,7 +1,9 @@
 package io.raftkit.typed.json;
 
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import io.raftkit.model.Bytes;
 import io.raftkit.shapes.Schema.Node;
+import io.raftkit.shapes.StoredScope;
 import io.raftkit.typed.json.SnapshotFields.Unknown;
 import io.raftkit.typed.json.Tree.Token;
 import java.util.List;
@@ -9,9 +11,10 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * Finds renamed fields in a result, an event or a stored value, which have no recorded schema. A field looks renamed if
- * it is unknown, its value is not null, zero, false or empty, and its record lacks a known field of the same JSON type.
- * A missing field that the codec omits while it is unset is no evidence, because the writer may have known it.
+ * Finds renamed fields in a result or a stored value, which have no recorded schema. A field looks renamed if it is
+ * unknown, its value is not null, zero, false or empty, and its record lacks a known field of the same JSON type. A
+ * missing field that the writer may have omitted while it was unset is no evidence. In a result, that is any field but
+ * a primitive, because the node may omit nulls although the client's mapper does not.
  */
 final class RenamedFields {
     private static final Pattern ZERO = Pattern.compile("-?[0.]+([eE].*)?");
@@ -23,7 +26,7 @@ final class RenamedFields {
      *
      * @param rewritten encodes the value that was decoded from {@code stored}
      */
-    static void refuse(Format<?> format, Bytes stored, Supplier<Bytes> rewritten) {
+    static void refuse(StoredScope scope, Format<?> format, Bytes stored, Supplier<Bytes> rewritten) {
         LossyReadDetector found = format.losses(stored, new Tree.Builder());
         for (Unknown field : found.unknown()) {
             List<Token> tokens = found.valuesOf(field).stream()
@@ -35,6 +38,7 @@ final class RenamedFields {
                     .filter(name -> tokens.stream()
                             .anyMatch(
                                     token -> isWrittenAs(format, format.schema().typeOf(field.owner(), name), token)))
+                    .filter(name -> isExpected(scope, format, field.owner(), name))
                     .filter(name -> isWritten(format, rewritten, field.owner(), name))
                     .toList();
             if (!successors.isEmpty()) {
@@ -63,6 +67,23 @@ final class RenamedFields {
         };
     }
 
+    /** Whether the reader's declarations demand that a writer which knows the field always writes it. */
+    private static boolean isExpected(StoredScope scope, Format<?> format, Node owner, String field) {
+        boolean isPrimitive = ScalarTypes.isPrimitive(format.schema().typeOf(owner, field));
+        if (scope == StoredScope.RESULT && !isPrimitive) {
+            return false;
+        }
+        Shape shape = format.shapeOf(owner);
+        Include inclusion = shape.inclusion(field);
+        return !shape.ignoresUnknown()
+                && switch (inclusion) {
+                    case ALWAYS, USE_DEFAULTS -> true;
+                    case NON_NULL, NON_ABSENT, NON_EMPTY -> isPrimitive;
+                    default -> false;
+                };
+    }
+
+    /** Finds the omissions that no declaration shows, such as those of a filter or a serializer. */
     private static boolean isWritten(Format<?> format, Supplier<Bytes> rewritten, Node owner, String field) {
         try {
             return format.losses(rewritten.get(), new Tree.Builder()).hasSeen(owner, field);

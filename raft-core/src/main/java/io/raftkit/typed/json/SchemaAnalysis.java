@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -38,19 +39,27 @@ final class SchemaAnalysis {
     private final Schema.Builder types = new Schema.Builder();
     private final Mapper mapper;
     private final Function<Class<?>, Set<String>> written;
+    private final BiConsumer<Node, Class<?>> records;
 
     private interface Description {
         Node get() throws JsonFailure;
     }
 
-    private SchemaAnalysis(Mapper mapper, Function<Class<?>, Set<String>> written) {
+    private SchemaAnalysis(Mapper mapper, Function<Class<?>, Set<String>> written, BiConsumer<Node, Class<?>> records) {
         this.mapper = mapper;
+        this.records = records;
         this.written = written;
     }
 
-    /** {@code written} returns the JSON field names that the mapper writes for a class without {@link Additions}. */
-    static Schema of(Type type, Mapper mapper, Function<Class<?>, Set<String>> written) {
-        SchemaAnalysis analysis = new SchemaAnalysis(mapper, written);
+    /**
+     * Derives the schema of a type.
+     *
+     * @param written returns the JSON field names that the mapper writes for a class without {@link Additions}
+     * @param records receives each record of the schema with its class
+     */
+    static Schema of(
+            Type type, Mapper mapper, Function<Class<?>, Set<String>> written, BiConsumer<Node, Class<?>> records) {
+        SchemaAnalysis analysis = new SchemaAnalysis(mapper, written, records);
         analysis.declared(mapper.shape(type));
         return analysis.types.build();
     }
@@ -120,7 +129,9 @@ final class SchemaAnalysis {
                     new Part(field.isRequired() ? Role.REQUIRED : Role.PLAIN, type, field.isSparse() ? SPARSE : ""));
         });
         parts.putAll(fields);
-        return new Node(Kind.RECORD, shape.raw().getSimpleName(), shape.readsScalars() ? CONVERTS : "", parts);
+        Node node = new Node(Kind.RECORD, shape.raw().getSimpleName(), shape.readsScalars() ? CONVERTS : "", parts);
+        records.accept(node, shape.raw());
+        return node;
     }
 
     private Node constants(Class<?> type) throws JsonFailure {

@@ -1,5 +1,6 @@
 package io.raftkit.typed.json;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +77,12 @@ interface Shape {
 
     /** The names that {@code JsonIgnoreProperties} excludes from both writing and reading. */
     Set<String> removedNames();
+
+    /** Whether the class has {@code JsonIgnoreProperties(ignoreUnknown = true)}. A lenient mapper does not count. */
+    boolean ignoresUnknown();
+
+    /** When the field with this JSON name is written, by the settings of the field, its class and the mapper. */
+    JsonInclude.Include inclusion(String field);
 
     /** Whether code or annotations of the application decide the JSON, so that it does not follow from the type. */
     boolean hasOwnFormat() throws JsonFailure;

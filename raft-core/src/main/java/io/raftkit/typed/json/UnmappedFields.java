@@ -56,12 +56,19 @@ record UnmappedFields(
         List<Field> compared = fields.stream()
                 .filter(field -> isComparable && Modifier.isFinal(field.getModifiers()))
                 .toList();
-        List<Field> hidden = fields.stream()
-                .filter(field -> HiddenFields.mayHoldData(shape.raw(), field))
-                .toList();
+        List<Field> hidden = fields.isEmpty() ? List.of() : hidden(shape, fields);
         return fields.isEmpty() || (unread.isEmpty() && compared.isEmpty() && hidden.isEmpty())
                 ? Optional.empty()
                 : Optional.of(new UnmappedFields(shape.raw(), fields, unread, stored, compared, hidden));
+    }
+
+    private static List<Field> hidden(Shape shape, List<Field> unmapped) {
+        Accessors accessors = new Accessors(shape.raw());
+        return unmapped.stream()
+                .filter(field -> HiddenFields.mayHoldData(shape.raw(), field))
+                .filter(field -> !accessors.excludes(field, shape.ignoredNames()))
+                .filter(field -> !accessors.mayCompute(field, unmapped))
+                .toList();
     }
 
     private static boolean isNameOf(Field field, String name) {
@@ -70,7 +77,7 @@ record UnmappedFields(
     }
 
     /** Normalizes a name, so that it is the same under every Jackson naming strategy. */
-    private static String letters(String name) {
+    static String letters(String name) {
         return name.replaceAll("[-_.]", "").toLowerCase(Locale.ROOT);
     }
 
