@@ -125,6 +125,10 @@ class CommandsFinishIT extends ThreeHosts {
         await("in trouble: n3", "status", "--can-stop", "n2");
         await("in trouble: n3", "status", "--can-stop", "n2", "--group", "a");
         await("n3 can stop", "status", "--can-stop", "n3");
+
+        Files.move(directory.resolve("gone"), data(3).resolve("log"));
+
+        await("n2 can stop", "status", "--can-stop", "n2");
     }
 
     @Test

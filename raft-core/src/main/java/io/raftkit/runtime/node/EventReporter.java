@@ -207,7 +207,7 @@ public final class EventReporter implements RiskSource {
     /** Reports that the servers that this node has contacted form a cluster of which it is not a member. */
     public void notAMember(Configuration cluster) {
         String obstacle = "it is not a member of the cluster of " + cluster.members()
-                + ": add it there by changeMembership(..), or restart it with join(..)";
+                + ": add it there by administration().changeMembers(..), or restart it with join(..)";
         availability.obstacleFound(obstacle);
         LOG.error("{} does not take part: {}", settings, obstacle);
         callListener(() -> listener.notAMember(cluster));

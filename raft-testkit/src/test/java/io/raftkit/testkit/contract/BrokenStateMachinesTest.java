@@ -334,6 +334,6 @@ class BrokenStateMachinesTest {
     void oneThatKeepsItsPromisesPasses() {
         ContractRun run = ContractRun.of(Honest.class);
         assertThat(run.failures()).isEmpty();
-        assertThat(run.passed()).isEqualTo(14);
+        assertThat(run.passed()).isEqualTo(15);
     }
 }
