@@ -83,6 +83,21 @@ class IdentityTest {
         assertThat(refusesWhatItAcknowledged(leader.latestRound())).isEmpty();
     }
 
+    @Test
+    void aLateRefusalDoesNotHideTheLossOfLaterEntries() {
+        refusesWhatItAcknowledged(0);
+        leader.proposes("a");
+        leader.commitsWith(N2);
+        for (int i = 0; i < 2; i++) {
+            leader.timesOut();
+            leader.receives(
+                    N2,
+                    new Message.AppendEntriesResponse(
+                            2, leader.latestRound(), false, Given.at("2@2"), 3, incarnation("n1")));
+            assertThat(inForce().isVoter(N2)).isEqualTo(i == 0);
+        }
+    }
+
     // Messages of another incarnation do not count
 
     @Test
