@@ -141,6 +141,17 @@ class RisksTest {
     }
 
     @Test
+    void aSnapshotThatCannotBeTakenForARebuildIsARiskOfTheSource() {
+        RaftNode n3 = startAll(node -> node.stateMachine(new UnsavableText()), node -> node);
+        RaftNode source = cluster.leader();
+        var rebuilt = n3.rebuildState(source.status().id());
+        passMinutes(2);
+
+        assertThat(rebuilt).isCompletedExceptionally();
+        assertThat(source.risks()).anyMatch(risk -> risk.description().contains("that another member needs"));
+    }
+
+    @Test
     void aVoterIsGoneAfterSixtyElectionTimeoutsUntilItAnswers() {
         startAll(node -> node, node -> node);
         cluster.stop("n3");

@@ -2,6 +2,7 @@ package io.raftkit.runtime.snapshot;
 
 import io.raftkit.consensus.Effect;
 import io.raftkit.consensus.Message;
+import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
@@ -214,6 +215,9 @@ public final class SnapshotSender {
             nextRequest = Long.MAX_VALUE;
             var unused = take.apply(index).whenComplete((taken, failure) -> {
                 hasRequestFailed = failure != null;
+                if (failure instanceof StorageException) {
+                    reporter.snapshotFailed(SnapshotProgress.Activity.SENDING, failure);
+                }
                 long ended = bulk.nanoTime();
                 long pause = failure == null ? 0 : PAUSE_AFTER_FAILURE * (ended - now);
                 nextRequest = Math.max(now + ACTIVE_TIMEOUTS * electionTimeout, ended + pause);
