@@ -95,6 +95,7 @@ final class SpareSwaps extends Feature implements Observer {
         });
         swarm.coverage.add(FeatureKind.SPARES);
         settled = null;
+        swarm.pass(LONGEST_SHORT_OUTAGE + 1); // the end of an outage would restore links that the next check has cut
     }
 
     private List<NodeId> members(Suffrage suffrage) {

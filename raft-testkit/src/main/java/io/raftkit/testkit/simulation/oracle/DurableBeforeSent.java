@@ -3,14 +3,25 @@ package io.raftkit.testkit.simulation.oracle;
 import io.raftkit.consensus.Message;
 import io.raftkit.model.HardState;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.NodeStatus;
 import io.raftkit.testkit.simulation.observation.LogImage;
 import io.raftkit.testkit.simulation.observation.NodeView;
 import io.raftkit.testkit.simulation.observation.Observer;
 import io.raftkit.testkit.simulation.observation.Violation;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 
 /** Votes, terms and acknowledgements are durable before the node sends them (Figure 2, "before responding to RPCs"). */
 final class DurableBeforeSent implements Observer {
+    /** The entry up to which each node found its state on disk at its start. A log that lost entries may end earlier. */
+    private final Map<NodeId, Long> recovered = new HashMap<>();
+
+    @Override
+    public void started(NodeView node, NodeStatus status) {
+        recovered.put(node.id(), status.snapshotIndex());
+    }
+
     @Override
     public void sent(NodeView node, NodeId to, Message message) {
         if (message instanceof Message.RequestVote request) {
@@ -45,9 +56,11 @@ final class DurableBeforeSent implements Observer {
         }
     }
 
-    private static void acknowledge(NodeView node, Message.AppendEntriesResponse response) {
+    private void acknowledge(NodeView node, Message.AppendEntriesResponse response) {
         LogImage durable = node.durable();
-        if (durable.hardState().term() == response.term() && !node.keeps(response.match())) {
+        boolean isKept =
+                node.keeps(response.match()) || response.match().index() <= recovered.getOrDefault(node.id(), 0L);
+        if (durable.hardState().term() == response.term() && !isKept) {
             throw new Violation(
                     "Durable Before Sent",
                     node.id() + " acknowledged " + response.match() + ", but its durable log ends with "
