@@ -24,9 +24,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -172,22 +174,86 @@ class TimersTest {
         assertOneRingWithin(5);
     }
 
-    @Test
-    void timersThatAreDueTogetherHaveAPauseBetweenThem() {
-        start(Alarms::new);
-        for (int i = 0; i < 50; i++) {
-            set(ofSeconds(1));
+    /** Each command of a client sets 500 alarms, one a millisecond, that are overdue. */
+    private static class Backlog extends Alarms {
+        @Override
+        public Bytes apply(ApplyContext context, Bytes command) {
+            if (command.equals(RING)) {
+                return super.apply(context, command);
+            }
+            LongStream.rangeClosed(1, 500).forEach(age -> pending.add(context.timestamp() - age));
+            return Bytes.EMPTY;
         }
-        cluster.await(() -> !delays().isEmpty());
-
-        cluster.pass(ofMillis(100));
-        assertThat(delays()).hasSizeBetween(5, 11);
-        cluster.pass(ofSeconds(1));
-        assertThat(delays()).hasSize(50).doesNotContain(-1L);
     }
 
     @Test
-    void backlogWithOneDeadlineKeepsTheFullRateAndShowsItsLateness() {
+    void overdueTimersFireWithoutAPauseEvenBesideAStuckOne() {
+        class Stuck extends Alarms {
+            @Override
+            public Optional<TimedCommand<Bytes>> nextTimer() {
+                return Optional.of(new TimedCommand<>(0, RING));
+            }
+        }
+        start(
+                Backlog::new,
+                (node, state) ->
+                        node.stateMachine(StateMachines.of("stuck", new Stuck()).and("good", state)));
+        Session session = cluster.get(Session.open(cluster.leader().machine("good")));
+        cluster.get(session.propose(Bytes.utf8("set")));
+
+        cluster.pass(ofMillis(100));
+
+        assertThat(delays()).hasSize(500).doesNotContain(-1L);
+    }
+
+    @Test
+    void commandOfAClientWaitsForAtMostOneTimerOfABacklog() {
+        List<CompletableFuture<Integer>> ringsMeanwhile = new ArrayList<>();
+        start(() -> new Backlog() {
+            @Override
+            public Bytes apply(ApplyContext context, Bytes command) {
+                if (delays.size() == 100 && ringsMeanwhile.isEmpty()) {
+                    ringsMeanwhile.add(
+                            cluster.leader().propose(Bytes.utf8("set")).thenApply(any -> delays.size() - 101));
+                }
+                return super.apply(context, command);
+            }
+        });
+        set(Duration.ZERO);
+
+        cluster.pass(ofMillis(100));
+
+        assertThat(cluster.get(ringsMeanwhile.get(0))).isBetween(0, 1);
+    }
+
+    @Test
+    void timerThatEachCommandSetsToThePresentDoesNotSpin() {
+        start(() -> new Alarms() {
+            private long now;
+
+            @Override
+            public Bytes apply(ApplyContext context, Bytes command) {
+                now = context.timestamp();
+                delays.add(0L);
+                return Bytes.EMPTY;
+            }
+
+            @Override
+            public Optional<TimedCommand<Bytes>> nextTimer() {
+                return delays.size() % 1000 == 0
+                        ? Optional.empty()
+                        : Optional.of(new TimedCommand<>(now, Bytes.utf8("attempt " + delays.size())));
+            }
+        });
+        set(Duration.ZERO);
+
+        cluster.pass(ofSeconds(1));
+
+        assertThat(delays()).hasSizeBetween(80, 101);
+    }
+
+    @Test
+    void backlogOfEqualTimersKeepsItsRateAndShowsItsLateness() {
         start(() -> new Alarms() {
             @Override
             public Bytes apply(ApplyContext context, Bytes command) {

@@ -13,7 +13,8 @@ public interface TimerSource<C> {
     /**
      * The earliest timer of the current state; empty if there is none. A {@linkplain NodeListener#leaderReady ready
      * leader} proposes its command, without a session, once the timer is due by the clock that timestamps log entries.
-     * It proposes one at a time, with a pause of 10 ms, and tries again after a refusal.
+     * It proposes one at a time, and tries again after a refusal. It pauses for 10 ms between two commands, unless the
+     * second timer differs from the first and was already overdue when the first was proposed.
      *
      * <p>The command may be committed twice, after its timer was cancelled, or early if the leader or its clock has
      * just changed. So {@code apply} must check by {@code ApplyContext.timestamp()} what is due, and then remove or

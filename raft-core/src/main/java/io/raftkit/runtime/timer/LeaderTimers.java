@@ -28,9 +28,11 @@ import org.jspecify.annotations.Nullable;
  * Announces that a leader is ready, and from then on proposes the commands of the state's timers (ADR 0058).
  *
  * <pre>
- *   raft loop: read the time of the log ──▶ apply loop: ask the state ──▶ due: propose, await the outcome, pause
+ *   raft loop: read the time of the log ──▶ apply loop: ask the state ──▶ due: propose, await the outcome
  *                                                                     └─▶ not due: wait
  * </pre>
+ *
+ * <p>Only one command is in flight, so a backlog of timers loads the group like one more client.
  *
  * <p>Nothing is scheduled until the state has a timer. On the apply loop, unless stated.
  */
@@ -60,7 +62,6 @@ public final class LeaderTimers {
 
     private long readyTerm;
     private boolean isInFlight;
-    private long pausedUntil = Long.MIN_VALUE;
     private volatile boolean hasHadTimers;
 
     @Inject
@@ -173,10 +174,6 @@ public final class LeaderTimers {
         if (readyTerm != leadingTerm || !condition.now().canRead() || isInFlight) {
             return;
         }
-        if (readAt < pausedUntil) {
-            checkAt(pausedUntil);
-            return;
-        }
         for (TimerLane lane : lanes) {
             TimedCommand<Bytes> timer = lane.next(timeOfLog, readAt);
             if (timer != null && timer.dueAt() > timeOfLog) {
@@ -184,7 +181,7 @@ public final class LeaderTimers {
             } else if (readAt < lane.retryAt()) {
                 checkAt(lane.retryAt());
             } else if (timer != null) {
-                propose(lane, timer);
+                propose(lane, timer, timeOfLog);
                 return;
             }
         }
@@ -198,7 +195,7 @@ public final class LeaderTimers {
         return TimeUnit.MILLISECONDS.toNanos(Math.min(millisLeft - millisLeft / 2, MAX_WAIT_MILLIS));
     }
 
-    private void propose(TimerLane lane, TimedCommand<Bytes> timer) {
+    private void propose(TimerLane lane, TimedCommand<Bytes> timer, long timeOfLog) {
         lanes.remove(lane);
         lanes.add(lane);
         isInFlight = true;
@@ -206,7 +203,7 @@ public final class LeaderTimers {
         var unused = send(timer.command())
                 .whenComplete((result, failure) -> loops.apply().execute(lifecycle.guard(() -> {
                     if (term == leadingTerm) {
-                        decided(lane, timer, failure);
+                        decided(lane, timer, timeOfLog, failure);
                     }
                 })));
     }
@@ -219,15 +216,14 @@ public final class LeaderTimers {
         }
     }
 
-    private void decided(TimerLane lane, TimedCommand<Bytes> timer, @Nullable Throwable failure) {
+    private void decided(TimerLane lane, TimedCommand<Bytes> timer, long proposedAt, @Nullable Throwable failure) {
         long now = loops.apply().nanoTime();
         if (failure == null) {
-            lane.applied(timer, now);
+            lane.applied(timer, proposedAt, now);
         } else {
             lane.refused(failure, now);
         }
         isInFlight = false;
-        pausedUntil = now + TimerLane.PAUSE_NANOS;
-        checkAt(pausedUntil);
+        checkAt(now);
     }
 }

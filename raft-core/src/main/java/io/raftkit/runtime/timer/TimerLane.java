@@ -13,15 +13,15 @@ import org.jspecify.annotations.Nullable;
 final class TimerLane {
     private static final Log LOG = Log.of(TimerLane.class);
 
-    /** The minimum pause between two timer commands. */
+    /** The pause between two timer commands, except within a backlog. */
     static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private static final long MAX_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long RISK_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /**
-     * A timer is stuck if it fires this often in a row, and then for {@link #RISK_NANOS}. Until then it keeps its full
-     * rate, because a command that works through a backlog in batches also repeats its timer.
+     * A timer is stuck if it fires this often in a row, and then for {@link #RISK_NANOS}. Until then it does not back
+     * off, because a command that works through a backlog in batches also repeats its timer.
      */
     private static final int MAX_REPEATS = 100;
 
@@ -30,6 +30,11 @@ final class TimerLane {
     private final Risks risks;
 
     private @Nullable TimedCommand<Bytes> lastApplied;
+
+    /** When the last applied command was proposed, by the time of the log. */
+    private long lastProposedAt;
+
+    private long pausedUntil = Long.MIN_VALUE;
     private long repeats;
     private long repeatingSince;
 
@@ -58,7 +63,7 @@ final class TimerLane {
         }
     }
 
-    /** The next timer, due or not; null if there is none, during a backoff, or if {@code nextTimer()} throws. */
+    /** The next timer, due or not; null if there is none, during a wait, or if {@code nextTimer()} throws. */
     @Nullable
     TimedCommand<Bytes> next(long timeOfLog, long now) {
         if (now < retryAt) {
@@ -81,7 +86,18 @@ final class TimerLane {
         } else if (dueSince > now) {
             dueSince = now; // a deadline such as 0 means "at once", not 1970
         }
+        if (timer != null && now < pausedUntil && !continuesBacklog(timer)) {
+            retryAt = pausedUntil;
+        }
         return timer;
+    }
+
+    /**
+     * Whether the timer was already overdue when the previous command was proposed. Without a pause, a timer would spin
+     * if its command leaves it unchanged, or moves it to the present.
+     */
+    private boolean continuesBacklog(TimedCommand<Bytes> timer) {
+        return timer.dueAt() < lastProposedAt && !timer.equals(lastApplied);
     }
 
     /** For how many nanoseconds the next timer has been due. From any thread. */
@@ -89,12 +105,14 @@ final class TimerLane {
         return now - Math.min(dueSince, now);
     }
 
-    /** The end of the backoff, by the monotonic clock. */
+    /** The end of the pause or backoff, by the monotonic clock. */
     long retryAt() {
         return retryAt;
     }
 
-    void applied(TimedCommand<Bytes> timer, long now) {
+    void applied(TimedCommand<Bytes> timer, long proposedAt, long now) {
+        lastProposedAt = proposedAt;
+        pausedUntil = now + PAUSE_NANOS;
         repeats = timer.equals(lastApplied) ? repeats + 1 : 0;
         lastApplied = timer;
         if (repeats <= MAX_REPEATS) {
