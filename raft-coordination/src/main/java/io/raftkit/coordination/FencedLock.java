@@ -72,17 +72,17 @@ public final class FencedLock {
     /**
      * Acquires the lock, waiting up to {@code timeout} for other holders. The cluster decides whether the grant or the
      * timeout came first, so even a very short timeout acquires a free lock. Waiting for that answer adds up to a
-     * second, unless this process knows that it reaches no leader. With zero or less, it asks once and waits for the
-     * answer, like {@link #tryAcquire}.
+     * second, unless this process knows that it reaches no leader. This also holds for a timeout of zero or less.
+     * {@link #tryAcquire} waits longer for the answer.
      *
      * @throws TimeoutException if the lock was not acquired in time; the request then leaves the queue
      */
     public Held acquire(Duration timeout) throws InterruptedException, TimeoutException {
         coordination.requireMayWait("acquire()");
-        long nanos = TimeUnit.NANOSECONDS.convert(timeout); // 292 years at most
-        Acquisition answer = request(nanos > 0);
+        long nanos = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout)); // 292 years at most
+        Acquisition answer = request(true);
         try {
-            return nanos > 0 ? await(answer, nanos) : answer.get();
+            return await(answer, nanos);
         } catch (InterruptedException e) {
             giveBack(answer);
             throw e;

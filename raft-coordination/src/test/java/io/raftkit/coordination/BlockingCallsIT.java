@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("full")
 class BlockingCallsIT {
     @Test
-    void timeoutOfZeroGetsAFreeLockAndDoesNotQueue() throws InterruptedException, TimeoutException {
+    void timeoutOfZeroGetsAFreeLockAndLeavesNoWaiter() throws InterruptedException, TimeoutException {
         try (TestCluster<?> cluster = TestCluster.start(1, Coordination::stateMachine);
                 Coordination coordination = Coordination.on(cluster.leader())) {
             FencedLock lock = coordination.lock("a");

@@ -10,6 +10,7 @@ import io.raftkit.model.NodeId;
 import io.raftkit.testkit.cluster.TestCluster;
 import io.raftkit.testkit.contract.LoopbackPorts;
 import java.time.Duration;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Tag;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class ShortTimeoutsIT {
     private static final Duration SHORTEST = Duration.ofNanos(1);
+    private static final List<Duration> TIMEOUTS = List.of(SHORTEST, Duration.ZERO, Duration.ofSeconds(-1));
     private static final int CALLS = 500;
 
     @Test
@@ -60,7 +62,8 @@ class ShortTimeoutsIT {
 
     private static void assertTimesOut(Coordination coordination) {
         for (int i = 0; i < CALLS; i++) {
-            assertThatThrownBy(() -> coordination.lock("timed out").acquire(SHORTEST))
+            Duration timeout = TIMEOUTS.get(i % TIMEOUTS.size());
+            assertThatThrownBy(() -> coordination.lock("timed out").acquire(timeout))
                     .isInstanceOf(TimeoutException.class);
         }
     }
