@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.error.EventsDroppedException;
+import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.NodeStoppedException;
 import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Applied;
@@ -64,6 +65,52 @@ class EventsTest {
         }
         assertThat(seen).containsExactly("b", "c", "d", "e", "f", "g");
         assertThat(texts(next("n3", read.index()))).isEqualTo(seen);
+    }
+
+    private CompletableFuture<Void> follow(String id, List<String> seen) {
+        return cluster.node(id)
+                .follow(Bytes.EMPTY, state -> seen.add("state " + state.toUtf8()), event -> seen.add(event.toUtf8()));
+    }
+
+    @Test
+    void followDeliversTheStateAndEachLaterEventThroughPartitionsUntilItIsCancelled() {
+        write("a");
+        String id = cluster.follower("n1", "n2", "n3");
+        List<String> seen = new ArrayList<>();
+        cluster.cut(id, Duration.ofSeconds(30));
+        CompletableFuture<Void> following = follow(id, seen);
+        cluster.pass(Duration.ofSeconds(40));
+        write("b");
+        cluster.cut(id, Duration.ofSeconds(30));
+        write("c");
+        cluster.pass(Duration.ofSeconds(40));
+        assertThat(seen).containsExactly("state a", "b", "c");
+
+        following.cancel(false);
+        write("d");
+        cluster.pass(Duration.ofSeconds(1));
+        assertThat(seen).hasSize(3);
+    }
+
+    @Test
+    void followFailsWhenItsNodeStopsDuringAPause() {
+        write("a");
+        String id = cluster.follower("n1", "n2", "n3");
+        CompletableFuture<Void> following = follow(id, new ArrayList<>());
+        cluster.pass(Duration.ofSeconds(1));
+        cluster.cut(id, Duration.ofMinutes(1));
+        cluster.await(cluster.node(id).events(write("b"))::isDone); // both requests have failed
+        assertThat(following).isNotDone();
+        cluster.stop(id);
+        assertThatThrownBy(() -> cluster.get(following)).hasCauseInstanceOf(NodeStoppedException.class);
+    }
+
+    @Test
+    void followFailsIfItsQueryCanNeverSucceed() {
+        write("a");
+        CompletableFuture<Void> following =
+                cluster.leader().machine("unknown").follow(Bytes.EMPTY, state -> {}, event -> {});
+        assertThatThrownBy(() -> cluster.get(following)).hasCauseInstanceOf(InvalidRequestException.class);
     }
 
     @Test

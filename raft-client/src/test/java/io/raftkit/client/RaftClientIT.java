@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -98,6 +99,9 @@ class RaftClientIT {
     void eventsArriveOnceAndInOrderWhileServersRestart() {
         Session session = get(Session.open(client));
         List<String> seen = new ArrayList<>();
+        List<Bytes> followed = new CopyOnWriteArrayList<>();
+        CompletableFuture<Void> following = client.follow(Bytes.EMPTY, followed::add, followed::add);
+        cluster.await("the state", () -> !followed.isEmpty());
         long after = get(client.read(Bytes.EMPTY, Consistency.LINEARIZABLE)).index();
         for (int i = 1; seen.size() < 60; i++) {
             if (i <= 60) {
@@ -114,6 +118,12 @@ class RaftClientIT {
             }
         }
         assertThat(String.join("", seen)).isEqualTo(numbered(60));
+        cluster.await("all events", () -> followed.size() > 60);
+        assertThat(followed.stream().map(Bytes::toUtf8).reduce("", String::concat))
+                .isEqualTo(numbered(60));
+
+        client.close();
+        assertThatThrownBy(() -> get(following)).isInstanceOf(NodeStoppedException.class);
     }
 
     @Test

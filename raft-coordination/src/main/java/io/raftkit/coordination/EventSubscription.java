@@ -2,114 +2,97 @@ package io.raftkit.coordination;
 
 import io.raftkit.Consistency;
 import io.raftkit.RaftAccess;
-import io.raftkit.error.EventsDroppedException;
 import io.raftkit.error.NodeStoppedException;
-import io.raftkit.error.RaftException;
-import io.raftkit.error.ResultTooLongException;
 import io.raftkit.model.Bytes;
-import io.raftkit.model.Published;
-import io.raftkit.phrases.Causes;
 import io.raftkit.phrases.Log;
+import io.raftkit.session.Subscription;
 import java.time.Duration;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the events of the state machine. If events were dropped, or are too long for a reply, it queries the state
- * and continues from the index of the answer.
+ * Follows a map, the leases or the grants of a session until it is closed. Nobody could be told that a {@link
+ * Subscription} has failed, for instance because a map is too long for a client, so another one takes its place.
  */
 final class EventSubscription {
     private static final Log LOG = Log.of(EventSubscription.class);
-    private static final Duration DELAY = Duration.ofMillis(200);
-    private static final Duration LONGEST_DELAY = Duration.ofSeconds(30);
+    private static final Duration SHORTEST_PAUSE = Duration.ofMillis(200);
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
 
-    private final RaftAccess access;
+    private final SharedEvents events;
     private final Bytes query;
-    private final Consumer<Bytes> state;
-    private final Consumer<Bytes> event;
+    private final Subscription.Subscriber subscriber;
     private final AtomicLong failures = new AtomicLong();
-    private volatile CompletableFuture<?> request = new CompletableFuture<>();
+    private volatile @Nullable Subscription present;
     private volatile boolean isClosed;
+
+    /** The pause after the latest failed subscription; zero if the state was read since then. */
+    private volatile Duration pause = Duration.ZERO;
 
     /**
      * Creates a subscription that is not started yet.
      *
-     * @param query asks for the part of the state that the events change
+     * @param access the {@link SharedEvents} of the coordination
+     * @param query asks for a part of the state
      * @param state receives the answer
-     * @param event receives each later event
+     * @param event receives each later event that changes this part
      */
     EventSubscription(RaftAccess access, Bytes query, Consumer<Bytes> state, Consumer<Bytes> event) {
-        this.access = access;
+        this.events = (SharedEvents) access;
         this.query = query;
-        this.state = state;
-        this.event = event;
+        this.subscriber = new Subscription.Subscriber(
+                () -> access.read(query, Consistency.LINEARIZABLE),
+                Messages.eventPrefixes(query),
+                answer -> {
+                    recovered();
+                    tell(() -> state.accept(answer));
+                },
+                news -> tell(() -> event.accept(news)),
+                failures::incrementAndGet);
+    }
+
+    /** Begins with the state. */
+    void read() {
+        subscribe().read();
     }
 
     /** Begins with the events after {@code index}. */
     void follow(long index) {
-        CompletableFuture<List<Published>> next = access.events(index);
-        request = next;
+        subscribe().followAfter(index);
+    }
+
+    private Subscription subscribe() {
+        Subscription next = new Subscription(events.dispatcher(), subscriber);
+        present = next;
         if (isClosed) {
             next.cancel(false);
+        }
+        var unused = next.whenComplete((done, failure) -> failed(failure));
+        return next;
+    }
+
+    /** Doubles the pause, because a failed read may cost the server as much as a successful one. */
+    private void failed(Throwable failure) {
+        failures.incrementAndGet();
+        if (isClosed || failure instanceof NodeStoppedException) {
             return;
         }
-        var unused = next.whenComplete((published, failure) -> {
-            if (failure == null) {
-                published.forEach(each -> each.events().forEach(news -> take(event, news)));
-                follow(published.get(published.size() - 1).index());
-            } else if (Causes.of(failure) instanceof EventsDroppedException dropped) {
-                read(Consistency.atLeast(Math.min(index, dropped.keptAfter())));
-            } else if (Causes.of(failure) instanceof ResultTooLongException tooLong) {
-                read(Consistency.atLeast(tooLong.index()));
-            } else {
-                later(failure, DELAY, () -> follow(index));
-            }
-        });
-    }
-
-    /** Queries the state, delivers the answer, and then follows the events after the answer's index. */
-    void read(Consistency consistency) {
-        read(consistency, Duration.ZERO);
-    }
-
-    /**
-     * A failure that a retry does not cure, such as an answer that is too long for a client, doubles the pause: each
-     * attempt may cost the server as much as a successful one.
-     *
-     * @param backoff the pause after the latest such failure; zero if there was none
-     */
-    private void read(Consistency consistency, Duration backoff) {
-        if (isClosed) {
-            return;
+        if (pause.isZero()) {
+            LOG.warn(
+                    "cannot read {}, and reports no changes until a later attempt succeeds: {}",
+                    Messages.subject(query),
+                    failure.getMessage());
         }
-        var unused = access.read(query, consistency).whenComplete((answer, failure) -> {
-            if (failure == null) {
-                if (!backoff.isZero()) {
-                    LOG.info("can read {} again", Messages.subject(query));
-                }
-                take(state, answer.result());
-                follow(answer.index());
-            } else if (Causes.of(failure) instanceof RaftException e && e.retry() == RaftException.Retry.NEVER) {
-                if (backoff.isZero() && !isClosed) {
-                    LOG.warn(
-                            "cannot read {}, and reports no changes until a later attempt succeeds: {}",
-                            Messages.subject(query),
-                            e.getMessage());
-                }
-                Duration doubled = backoff.isZero() ? DELAY : backoff.multipliedBy(2);
-                Duration pause = doubled.compareTo(LONGEST_DELAY) < 0 ? doubled : LONGEST_DELAY;
-                later(failure, pause, () -> read(consistency, pause));
-            } else {
-                later(failure, DELAY, () -> read(consistency, backoff));
-            }
-        });
+        Duration doubled = pause.isZero() ? SHORTEST_PAUSE : pause.multipliedBy(2);
+        pause = doubled.compareTo(LONGEST_PAUSE) < 0 ? doubled : LONGEST_PAUSE;
+        events.sessions().schedule(pause, () -> events.sessions().executeApart(this::read));
     }
 
-    private void take(Consumer<Bytes> target, Bytes news) {
-        if (!isClosed) {
-            tell(() -> target.accept(news));
+    private void recovered() {
+        if (!pause.isZero()) {
+            pause = Duration.ZERO;
+            LOG.info("can read {} again", Messages.subject(query));
         }
     }
 
@@ -127,15 +110,11 @@ final class EventSubscription {
         return failures.get();
     }
 
-    private void later(Throwable failure, Duration delay, Runnable action) {
-        failures.incrementAndGet();
-        if (!isClosed && !(Causes.of(failure) instanceof NodeStoppedException)) {
-            access.sessions().schedule(delay, action);
-        }
-    }
-
     void close() {
         isClosed = true;
-        request.cancel(false);
+        Subscription last = present;
+        if (last != null) {
+            last.cancel(false);
+        }
     }
 }

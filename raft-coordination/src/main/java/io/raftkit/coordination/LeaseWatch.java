@@ -1,6 +1,5 @@
 package io.raftkit.coordination;
 
-import io.raftkit.Consistency;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.SessionLink;
 import java.time.Duration;
@@ -51,14 +50,10 @@ final class LeaseWatch {
             }
             isStarted = true;
         }
-        EventSubscription news =
-                new EventSubscription(coordination.events(), Messages.queryLeases(), this::heard, event -> {
-                    if (event.at(0) == Messages.LEASED) {
-                        heard(event.slice(1));
-                    }
-                });
+        EventSubscription news = new EventSubscription(
+                coordination.events(), Messages.queryLeases(), this::heard, event -> heard(event.slice(1)));
         var unusedHandle = coordination.subscribe(news);
-        news.read(Consistency.LINEARIZABLE);
+        news.read();
     }
 
     /** Updates the tracked leases from a sequence of encoded {@link TimeLeft} values. */

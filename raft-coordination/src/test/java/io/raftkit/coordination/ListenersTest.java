@@ -107,6 +107,7 @@ class ListenersTest {
 
         tap.eventDelivery = Runnable::run;
         delayed.forEach(Runnable::run);
+        machines.pass(SECOND);
 
         assertThat(early).containsExactly("1", "2", "3", "4");
         assertThat(late).containsExactly("3", "4");
@@ -131,6 +132,7 @@ class ListenersTest {
         machines.pass(SECOND);
 
         delayed.forEach(Runnable::run);
+        machines.pass(SECOND);
 
         assertThat(seenMeanwhile).containsExactly("1", "2");
         assertThat(blocking).containsExactly("1", "2");

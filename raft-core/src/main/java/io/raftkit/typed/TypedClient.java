@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * A client that proposes commands, runs queries and follows events with Java objects instead of bytes. This example
@@ -157,6 +158,35 @@ public final class TypedClient<C, Q, R> implements AutoCloseable {
         return RequestFuture.map(
                 access.read(queries.encode(query), consistency),
                 applied -> new Indexed<>(applied.index(), queries.answer(applied.result())));
+    }
+
+    /**
+     * Passes the answer to a query to {@code state}, and then each later event to {@code event}. See {@link
+     * RaftAccess#follow}. No event is skipped: if one cannot be decoded, the future fails. Closing this client does not
+     * end the subscription.
+     *
+     * @param codec the codec that the state machine uses to encode events for {@code ApplyContext.publish}
+     */
+    public <E> CompletableFuture<Void> follow(
+            Q query, Consumer<? super R> state, Codec<E> codec, Consumer<? super E> event) {
+        return follow(protocol.ownQueries(), query, state, codec, event);
+    }
+
+    /** Like {@link #follow(Object, Consumer, Codec, Consumer)}, with separate query codecs. */
+    public <P, A, E> CompletableFuture<Void> follow(
+            Queries<P, A> queries, P query, Consumer<? super A> state, Codec<E> codec, Consumer<? super E> event) {
+        return access.follow(
+                queries.encode(query),
+                answer -> state.accept(queries.answer(answer)),
+                encoded -> event.accept(decodeEvent(encoded, codec)));
+    }
+
+    private static <E> E decodeEvent(Bytes event, Codec<E> codec) {
+        try {
+            return codec.decodeEarlier(event);
+        } catch (RuntimeException e) {
+            throw undecodable("an event", e);
+        }
     }
 
     /**

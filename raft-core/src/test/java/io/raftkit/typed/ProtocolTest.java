@@ -13,6 +13,7 @@ import io.raftkit.spi.StateMachine.Capture;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -126,11 +127,22 @@ class ProtocolTest {
                         command.toUtf8().lines().map(Bytes::utf8).forEach(context::publish);
                         return command;
                     }
+
+                    @Override
+                    public Bytes query(Bytes query) {
+                        return Answers.done(Bytes.utf8("0"));
+                    }
                 }));
         cluster.pass(Duration.ofSeconds(10));
         long start = publisher.status().lastIndex();
-        List.of("1", "2\n3", "4\nunknown", "5").forEach(events -> cluster.get(publisher.propose(Bytes.utf8(events))));
         var client = BANK.client(publisher);
+        List<Object> seen = new ArrayList<>();
+        var following = client.follow("alice", seen::add, BANK.results(), seen::add);
+        cluster.await(() -> !seen.isEmpty());
+        List.of("1", "2\n3", "4\nunknown", "5").forEach(events -> cluster.get(publisher.propose(Bytes.utf8(events))));
+
+        assertThatThrownBy(() -> get(following)).hasMessageContaining("an event cannot be decoded. Upgrade");
+        assertThat(seen).containsExactly(0L, 1L, 2L, 3L, 4L);
 
         var readable = get(client.events(start, BANK.results()));
 
