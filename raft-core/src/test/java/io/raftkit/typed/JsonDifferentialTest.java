@@ -1,6 +1,8 @@
 package io.raftkit.typed;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
@@ -55,9 +57,11 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
@@ -264,6 +268,58 @@ class JsonDifferentialTest {
             assertThat(Flavour.command(codec, encoded)).as(encoded::toUtf8).isEqualTo(value);
         }
         return 1;
+    }
+
+    record Entry(
+            int count,
+            double weight,
+            String text,
+            List<byte[]> blobs,
+            @Nullable Entry next) {}
+
+    /** Fields of a long command, with what release 0.9.0 says when it checks and when it applies the command. */
+    static Stream<Arguments> verdictsOf090() {
+        String deep = "nested more than 100 deep";
+        String whole = "Entry.count must be a whole number";
+        String emoji = "\"text\":\"\\uD83D\\uDE00\",";
+        return Stream.of(
+                Arguments.of("\"count\":5,\"weight\":0.5", "", ""),
+                Arguments.of("\"count\":5.0", "", ""),
+                Arguments.of("\"count\":5.99", whole, ""),
+                Arguments.of("\"count\":599E-2", whole, ""),
+                Arguments.of("\"count\":5.99,\"count\":5", whole, ""),
+                Arguments.of("\"text\":\"\\\"\\\\\",\"count\":5.99", whole, ""),
+                Arguments.of("\"blobs\":[\"AAAA AAAA\"]", "", ""),
+                Arguments.of("\"blobs\":[\"AAAA\nAAAA\"]", "CTRL-CHAR", "CTRL-CHAR"),
+                Arguments.of("\"count\":\"none\",,", "Unexpected character", "Unexpected character"),
+                Arguments.of(nested(100), "", ""),
+                Arguments.of(nested(101), deep, deep),
+                Arguments.of(nested(100_000), deep, deep),
+                Arguments.of(emoji + nested(100), "", ""),
+                Arguments.of(emoji + nested(101), deep, deep));
+    }
+
+    private static String nested(int depth) {
+        return "\"next\":{".repeat(depth - 1) + "}".repeat(depth - 1);
+    }
+
+    @ParameterizedTest(name = "{index}")
+    @MethodSource("verdictsOf090")
+    void longCommandIsAcceptedOrRefusedAsIn090(String fields, String ofCheck, String ofApply) {
+        Bytes encoded = Bytes.utf8("{\"text\":\"" + "x".repeat(2000) + "\"," + fields + "}");
+        for (Flavour flavour : Flavour.values()) {
+            Codec<Entry> codec = flavour.of(Entry.class);
+            assertVerdict(() -> codec.check(encoded), ofCheck);
+            assertVerdict(() -> Flavour.command(codec, encoded), ofApply);
+        }
+    }
+
+    private static void assertVerdict(ThrowingCallable use, String refusal) {
+        if (refusal.isEmpty()) {
+            assertThatNoException().isThrownBy(use);
+        } else {
+            assertThatIllegalArgumentException().isThrownBy(use).withMessageContaining(refusal);
+        }
     }
 
     /** Null unless the mapper reads the value back. */

@@ -34,6 +34,10 @@ final class Format<T> {
     private final String name;
     private final Mapper legacy;
     private final Mapper mapper;
+
+    /** The {@link #mapper} for {@link #readShallow}. It enforces {@link #MAX_DEPTH} if {@link #readsPlainly} is set. */
+    private final Mapper shallow;
+
     private final boolean isStrict;
     private final boolean readsPlainly;
     private final boolean writesPlainly;
@@ -67,6 +71,7 @@ final class Format<T> {
         this.hollow = found.hollow();
         this.roundTrip = new RoundTrip(type, mapper, found.unmapped());
         this.readsPlainly = isStandard && PlainTypes.isReadPlainly(type) && acceptsAllSmallValues(mapper);
+        this.shallow = readsPlainly ? mapper.shallow(MAX_DEPTH) : mapper;
         this.writesPlainly = readsPlainly && withGetters == null && PlainTypes.isWrittenPlainly(type);
         // Analyse again: the additions have given all subtypes names, and those names may collide.
         if (!TypeAnalysis.of(mapper.shape(type), additions).untagged().isEmpty()) {
@@ -133,7 +138,9 @@ final class Format<T> {
     private Bytes write(Mapper writer, T value) {
         try {
             Bytes encoded = writer.write(type, value);
-            if (writesPlainly && isSmall(encoded)) {
+            if (writesPlainly
+                    && encoded.length() <= Mapper.LONG_TEXT_BYTES
+                    && !ByteScans.hasMoreBrackets(encoded, MAX_DEPTH)) {
                 return encoded;
             }
             // The lenient format has no depth limit, but still parses the output to check Jackson's own limits.
@@ -187,7 +194,7 @@ final class Format<T> {
     }
 
     Read<T> readAtAnyDepth(Bytes encoded, BiPredicate<Class<?>, String> ignores) {
-        return withEnoughStack(encoded, () -> readHere(encoded, ignores));
+        return withEnoughStack(encoded, () -> readHere(mapper, encoded, ignores));
     }
 
     /** Finds the data in {@code encoded} that decoding with this format would drop. */
@@ -217,27 +224,22 @@ final class Format<T> {
         if (roundTrip.mayLose(value)) {
             roundTrip.checkReceived(encoded, value);
         }
-        Set<String> places =
-                mayHaveFraction(encoded) ? losses(encoded, new Tree.Builder()).fractions() : Set.of();
+        if (!ByteScans.mayHaveFraction(encoded) || isWrittenAs(value, encoded)) {
+            return;
+        }
+        Set<String> places = losses(encoded, new Tree.Builder()).fractions();
         if (!places.isEmpty()) {
             throw unreadable(String.join(" and ", places) + " must be a whole number", null);
         }
     }
 
-    /** Scans outside strings for a decimal point or negative exponent, so that most commands need no second parse. */
-    private static boolean mayHaveFraction(Bytes encoded) {
-        boolean isInText = false;
-        for (int i = 0; i < encoded.length(); i++) {
-            byte each = encoded.at(i);
-            if (each == '\\') {
-                i++;
-            } else if (each == '"') {
-                isInText = !isInText;
-            } else if (!isInText && (each == '.' || (each == '-' && i > 0 && (encoded.at(i - 1) | 0x20) == 'e'))) {
-                return true;
-            }
+    /** Whether the value is written exactly as it was received, which proves that no number was truncated. */
+    private boolean isWrittenAs(T value, Bytes encoded) {
+        try {
+            return mapper.write(type, value).equals(encoded);
+        } catch (JsonFailure | RuntimeException e) {
+            return false; // a value that is only ever read need not be writable
         }
-        return false;
     }
 
     /** Whether the JSON has a field that this format does not know, but that {@code other} writes. */
@@ -255,15 +257,15 @@ final class Format<T> {
     }
 
     private Read<T> readShallow(Bytes encoded, BiPredicate<Class<?>, String> ignores) {
-        if (!readsPlainly || !isSmall(encoded)) {
+        if (!readsPlainly || !isCheckedByReading(encoded)) {
             requireShallow(encoded);
-            return readHere(encoded, ignores);
+            return readHere(shallow, encoded, ignores);
         }
         try {
-            return readHere(encoded, ignores);
+            return readHere(shallow, encoded, ignores);
         } catch (RuntimeException | Error e) {
-            // If the JSON also has a syntax error, report that instead, as older releases do. The message may become
-            // part of a command's result, which must be equal on all nodes.
+            // If the JSON is too deep or also has a syntax error, report that instead, as older releases do. The
+            // message may become part of a command's result, which must be equal on all nodes.
             requireShallow(encoded);
             throw e;
         }
@@ -280,10 +282,10 @@ final class Format<T> {
         }
     }
 
-    private Read<T> readHere(Bytes encoded, BiPredicate<Class<?>, String> ignores) {
+    private Read<T> readHere(Mapper reader, Bytes encoded, BiPredicate<Class<?>, String> ignores) {
         try {
             DecodingContext reading = new DecodingContext(this::writtenNames, ignores);
-            T value = present(reading.read(mapper, type, encoded));
+            T value = present(reading.read(reader, type, encoded));
             return new Read<>(value, reading.version(), isStrict, !isStrict || reading.hasSkipped());
         } catch (JsonFailure e) {
             throw unreadable(e.getMessage(), e.getCause());
@@ -338,20 +340,15 @@ final class Format<T> {
         return encoded.length() > MAX_DEPTH && mapper.isDeeperThan(MAX_DEPTH, encoded);
     }
 
-    /** Whether the JSON is so small and shallow that {@link #isTooDeep} can be skipped for {@link PlainTypes}. */
-    private static boolean isSmall(Bytes encoded) {
-        if (encoded.length() <= MAX_DEPTH || encoded.length() > SMALL_BYTES) {
-            return encoded.length() <= MAX_DEPTH;
-        }
-        int brackets = 0;
-        for (int i = 0; i < encoded.length(); i++) {
-            int each = encoded.at(i) & 0xff;
-            // Jackson reads control characters in Base64, but refuses them when it skips the text.
-            if (each < ' ' || ((each == '{' || each == '[') && ++brackets > MAX_DEPTH)) {
-                return false;
-            }
-        }
-        return true;
+    /**
+     * Whether reading the JSON as one of the {@link PlainTypes} fails whenever {@link #isTooDeep} would. Jackson reads
+     * control characters and any length in Base64, but refuses both in other strings. Jackson 3.0 does not enforce its
+     * limit of depth when it parses a {@code String}, which it gets if the JSON has an escaped surrogate.
+     */
+    private static boolean isCheckedByReading(Bytes encoded) {
+        return encoded.length() <= Mapper.LONG_TEXT_BYTES
+                && !ByteScans.hasControlCharacter(encoded)
+                && !(ByteScans.hasEscapedSurrogate(encoded) && ByteScans.hasMoreBrackets(encoded, MAX_DEPTH));
     }
 
     /** Checks that small JSON is within the mapper's limits, since an application can lower them for the whole JVM. */

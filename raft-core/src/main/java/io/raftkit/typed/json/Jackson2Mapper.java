@@ -91,6 +91,18 @@ public final class Jackson2Mapper extends Mapper {
     }
 
     @Override
+    @SuppressWarnings("deprecation") // as in unlimited()
+    Mapper shallow(int maxDepth) {
+        ObjectMapper copy = new Copy(json);
+        JsonFactory parsers = copy.getFactory();
+        parsers.setStreamReadConstraints(parsers.streamReadConstraints()
+                .rebuild()
+                .maxNestingDepth(maxDepth)
+                .build());
+        return new Jackson2Mapper(copy, isUnlimited);
+    }
+
+    @Override
     Mapper with(Additions additions) {
         ObjectMapper copy =
                 new Copy(json).registerModule(new Jackson2Module(additions, json.getDeserializationConfig()));
@@ -228,7 +240,7 @@ public final class Jackson2Mapper extends Mapper {
     }
 
     private boolean isText(Bytes encoded) {
-        return !json.getFactory().canHandleBinaryNatively() && hasEscapedSurrogate(encoded);
+        return !json.getFactory().canHandleBinaryNatively() && ByteScans.hasEscapedSurrogate(encoded);
     }
 
     @Override

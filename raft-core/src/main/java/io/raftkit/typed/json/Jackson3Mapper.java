@@ -43,10 +43,14 @@ public final class Jackson3Mapper extends Mapper {
     /** The mapper without {@link Additions}, from which {@link #with} builds its copies. */
     private final ObjectMapper origin;
 
-    /** A parser factory without length limits, used instead of the mapper's immutable factory; null if not needed. */
+    /** A parser factory with other limits, used instead of the mapper's immutable factory; null if not needed. */
     private final @Nullable TokenStreamFactory parsers;
 
-    private Jackson3Mapper(ObjectMapper json, ObjectMapper origin, @Nullable TokenStreamFactory parsers) {
+    private final boolean isUnlimited;
+
+    private Jackson3Mapper(
+            ObjectMapper json, ObjectMapper origin, @Nullable TokenStreamFactory parsers, boolean isUnlimited) {
+        this.isUnlimited = isUnlimited;
         this.parsers = parsers;
         this.json = json;
         this.origin = origin;
@@ -54,7 +58,7 @@ public final class Jackson3Mapper extends Mapper {
 
     /** Wraps the application's mapper. */
     public static Mapper of(ObjectMapper json) {
-        return new Jackson3Mapper(json, json, null);
+        return new Jackson3Mapper(json, json, null, false);
     }
 
     /**
@@ -71,7 +75,7 @@ public final class Jackson3Mapper extends Mapper {
             builder.addMixIn(raw, Named.class).registerSubtypes(raw.getPermittedSubclasses());
         }
         ObjectMapper full = builder.build();
-        return new Jackson3Mapper(full.rebuild().addModule(unsupported).build(), full, null);
+        return new Jackson3Mapper(full.rebuild().addModule(unsupported).build(), full, null, false);
     }
 
     private static <T> void refuse(SimpleModule module, Class<T> type) {
@@ -117,7 +121,20 @@ public final class Jackson3Mapper extends Mapper {
                                 .maxNumberLength(Integer.MAX_VALUE)
                                 .build())
                         .disable(TokenStreamFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
-                        .build());
+                        .build(),
+                true);
+    }
+
+    @Override
+    Mapper shallow(int maxDepth) {
+        TokenStreamFactory own = parsers == null ? json.tokenStreamFactory() : parsers;
+        TokenStreamFactory limited = own.rebuild()
+                .streamReadConstraints(own.streamReadConstraints()
+                        .rebuild()
+                        .maxNestingDepth(maxDepth)
+                        .build())
+                .build();
+        return new Jackson3Mapper(json, origin, limited, isUnlimited);
     }
 
     @Override
@@ -151,7 +168,7 @@ public final class Jackson3Mapper extends Mapper {
             }
         }
         ObjectMapper built = copy.build();
-        return new Jackson3Mapper(built, built, parsers);
+        return new Jackson3Mapper(built, built, parsers, isUnlimited);
     }
 
     @Override
@@ -260,14 +277,14 @@ public final class Jackson3Mapper extends Mapper {
         if (parsers != null) {
             var context = json._deserializationContext();
             return isText(encoded)
-                    ? parsers.createParser(context, withPlainSurrogates(encoded))
+                    ? parsers.createParser(context, isUnlimited ? withPlainSurrogates(encoded) : encoded.toUtf8())
                     : parsers.createParser(context, encoded.asInputStream());
         }
         return isText(encoded) ? json.createParser(encoded.toUtf8()) : json.createParser(encoded.asInputStream());
     }
 
     private boolean isText(Bytes encoded) {
-        return !json.tokenStreamFactory().canHandleBinaryNatively() && hasEscapedSurrogate(encoded);
+        return !json.tokenStreamFactory().canHandleBinaryNatively() && ByteScans.hasEscapedSurrogate(encoded);
     }
 
     @Override

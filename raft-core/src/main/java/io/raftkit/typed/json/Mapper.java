@@ -27,19 +27,6 @@ public abstract sealed class Mapper permits Jackson2Mapper, Jackson3Mapper {
                         escape.group(1) == null ? "$0" : Character.toString(Integer.parseInt(escape.group(1), 16)));
     }
 
-    /**
-     * Whether the JSON may have an escaped surrogate, as Jackson writes for an emoji. Some Jackson versions reject any
-     * such escape in a key when they parse bytes, but reject only unpaired surrogates when they parse a string.
-     */
-    static boolean hasEscapedSurrogate(Bytes encoded) {
-        for (int i = 0; i + 2 < encoded.length(); i++) {
-            if (encoded.at(i) == '\\' && encoded.at(i + 1) == 'u' && (encoded.at(i + 2) | 0x20) == 'd') {
-                return true;
-            }
-        }
-        return false;
-    }
-
     /** Whether the application can still reconfigure this mapper. */
     abstract boolean isMutable();
 
@@ -50,6 +37,9 @@ public abstract sealed class Mapper permits Jackson2Mapper, Jackson3Mapper {
      * A copy that reads keys, strings and numbers of any length, and keys with hash collisions or unpaired surrogates.
      */
     abstract Mapper unlimited();
+
+    /** A copy whose parser fails for objects and arrays that nest deeper than {@code maxDepth}. */
+    abstract Mapper shallow(int maxDepth);
 
     /**
      * A copy with the {@link Additions}. If they are strict, the copy refuses unknown fields, types and enum constants.

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /**
  * Identifies plain types: types that the standard mapper handles without passing its parser or generator to application
- * code, which could swallow an error or write raw text. Small values of plain types need no separate validation pass.
+ * code, which could swallow an error or write raw text. Values of plain types usually need no separate validation pass.
  * Any type or annotation that is not listed here makes a type non-plain.
  */
 final class PlainTypes {

@@ -16,7 +16,9 @@ import io.raftkit.typed.Since;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Type;
+import java.math.BigDecimal;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -28,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Plain records are parsed once, with the same outcome as after a check of their syntax and depth. */
 class SinglePassTest {
-    private static final String LONG = "x".repeat(120);
+    private static final String LONG = "x".repeat(1200);
 
     private final AtomicInteger parsers = new AtomicInteger();
 
@@ -107,6 +109,16 @@ class SinglePassTest {
     }
 
     @Test
+    void commandWithDecimalsAndManyObjectsIsCheckedInOnePass() {
+        record Line(int count, BigDecimal price) {}
+        record Priced(List<Line> lines) {}
+        Codec<Priced> codec = MappedCodec.standard(Priced.class, Jackson2Mapper.of(new ObjectMapper(new Counting())));
+        Bytes encoded = codec.encode(new Priced(Collections.nCopies(200, new Line(1, new BigDecimal("19.90")))));
+        assertThat(parsersOf(() -> codec.check(encoded))).isOne();
+        assertThat(parsersOf(() -> codec.decode(encoded))).isOne();
+    }
+
+    @Test
     void typesThatMayReachCodeOfTheApplicationAreNotPlain() {
         assertThat(List.<Type>of(Outer.class, Untyped.class, Settable.class)).noneMatch(PlainTypes::isReadPlainly);
         assertThat(PlainTypes.isReadPlainly(Command.class)).isTrue();
@@ -139,6 +151,7 @@ class SinglePassTest {
         for (String text : List.of(
                 valid.replace("A A", "A\nA"),
                 valid.replace("true", "[".repeat(99) + "]".repeat(99)),
+                valid.replace("true", "[".repeat(99) + "]".repeat(99)).replace("u0041", "ud83d"),
                 "{\"type\":\"Put\",\"value\":\"error\"}" + LONG)) {
             assertThat(outcome(once, Bytes.utf8(text))).startsWith("not a").isEqualTo(outcome(twice, Bytes.utf8(text)));
         }
