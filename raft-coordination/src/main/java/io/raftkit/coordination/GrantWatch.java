@@ -11,6 +11,7 @@ import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
 import io.raftkit.phrases.Causes;
 import io.raftkit.phrases.Log;
+import io.raftkit.session.SessionRequest.KeepAlive;
 import io.raftkit.spi.SessionLink;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -29,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * polls its grants three times per session timeout. If all reads of a whole timeout fail, the session is <em>deaf</em>
  * until a read succeeds: it gives up its permits, and its requests for permits wait here instead of in the cluster's
  * queues.
+ *
+ * <p>A backlog of the leader's state machine delays these linearizable reads too, but then the other processes wait as
+ * well. So after a late read, it is enough to read the state that the leader has applied.
  */
 final class GrantWatch {
     private static final Log LOG = Log.of(GrantWatch.class);
@@ -57,6 +61,10 @@ final class GrantWatch {
     private final Map<Acquisition, Runnable> deferred = new LinkedHashMap<>();
     private int unanswered;
     private boolean isDeaf;
+
+    /** Whether the node has refused a read since the last check. The state of such a node may be wrong. */
+    private boolean isRefused;
+
     private boolean isScheduled;
     private boolean isClosed;
 
@@ -109,6 +117,7 @@ final class GrantWatch {
 
     private void check() {
         boolean givesUp;
+        boolean isLate;
         synchronized (this) {
             isScheduled = false;
             // Keep reading after a failed read even if no permit is held or awaited: a caller that retries with short
@@ -116,6 +125,8 @@ final class GrantWatch {
             if (isClosed || (!isDeaf && unanswered == 0 && !connection.hasClaims())) {
                 return;
             }
+            isLate = unanswered > 0 && !isRefused;
+            isRefused = false;
             givesUp = unanswered++ >= MAX_UNANSWERED;
             if (givesUp && !isDeaf) {
                 isDeaf = true;
@@ -126,15 +137,19 @@ final class GrantWatch {
         if (givesUp) {
             connection.giveUpClaims(DEAF);
         }
-        read();
+        read(Consistency.LINEARIZABLE);
+        if (isLate) {
+            var unused = link.applyRequest(KeepAlive.renewal(session.id(), 0).encode())
+                    .thenAccept(ofLeader -> link.executeApart(() -> read(Consistency.atLeast(ofLeader.index()))));
+        }
     }
 
-    private void read() {
-        CompletableFuture<Applied> read = access.read(query, Consistency.LINEARIZABLE);
+    private void read(Consistency consistency) {
+        CompletableFuture<Applied> read = access.read(query, consistency);
         CompletableFuture<Applied> oldest;
         synchronized (this) {
             latestReads.addLast(read);
-            oldest = latestReads.size() > MAX_UNANSWERED ? latestReads.removeFirst() : null;
+            oldest = latestReads.size() > 2 * MAX_UNANSWERED ? latestReads.removeFirst() : null;
         }
         if (oldest != null) {
             oldest.cancel(false);
@@ -169,6 +184,7 @@ final class GrantWatch {
     private synchronized void failed(Throwable cause, boolean isSessionSure) {
         boolean isBusy = cause instanceof OverloadedException && events.failures() == knownFailures;
         knownFailures = events.failures();
+        isRefused |= cause instanceof NotLeaderException;
         if (isBusy || (cause instanceof NotLeaderException && !isSessionSure)) {
             unanswered = 0;
         }

@@ -1,6 +1,7 @@
 package io.raftkit.coordination;
 
 import io.raftkit.RaftNode;
+import io.raftkit.Session;
 import io.raftkit.error.RaftException;
 import io.raftkit.model.Bytes;
 import java.io.ByteArrayOutputStream;
@@ -73,6 +74,7 @@ public final class CoordinationSimulation implements LongConsumer {
         void run() {
             machines.start(this::runApplication);
             disturbTheClocks();
+            workOffABacklog();
             for (int i = 0; i < FAULTS; i++) {
                 machines.pass(machines.upTo(6_000)); // often, a session expires before the next fault
                 injectFault();
@@ -104,6 +106,18 @@ public final class CoordinationSimulation implements LongConsumer {
             }
             if (!held.isSurelyMine()) {
                 violated("Short Pauses Cost No Lock", "a lock was lost in a healthy cluster");
+            }
+            var unused = coordination.closeAsync();
+        }
+
+        /** A backlog of more than two session timeouts costs no lock. */
+        private void workOffABacklog() {
+            Coordination coordination = Coordination.on(machines.any().node(), TIMEOUT);
+            Held held = machines.get(coordination.lock("kept").acquireAsync());
+            machines.any().proposeWork(TIMEOUT.multipliedBy(2).plus(machines.upTo(1_000)), machines.all);
+            machines.pass(TIMEOUT.multipliedBy(3));
+            if (!held.isSurelyMine()) {
+                violated("A Backlog Costs No Lock", "a lock was lost behind a slow state machine");
             }
             var unused = coordination.closeAsync();
         }
@@ -213,7 +227,7 @@ public final class CoordinationSimulation implements LongConsumer {
                 return;
             }
             machine.pauseBetweenClocks(machines.upTo(100));
-            switch (machines.random.nextInt(10)) {
+            switch (machines.random.nextInt(11)) {
                 case 0 -> machine.crash();
                 case 1 -> machine.pause(machines.upTo(9_000));
                 case 2 -> machine.suspend(machines.upTo(9_000));
@@ -232,6 +246,14 @@ public final class CoordinationSimulation implements LongConsumer {
                             .filter(each -> each.node().status().isLeader())
                             .forEach(leader -> leader.pause(machines.upTo(9_000)));
                 case 7 -> machine.fillDisk(machines.upTo(9_000));
+                case 8 -> {
+                    machine.proposeWork(
+                            machines.upTo(8_000),
+                            machines.random.nextBoolean() ? machines.all : List.of(machines.any()));
+                    if (machines.random.nextBoolean()) { // the end of its sessions may wait behind the backlog
+                        machines.any().cut(TIMEOUT.plus(machines.upTo(2_000)));
+                    }
+                }
                 default -> {
                     var unused = machine.node().administration().transferLeadership();
                 }
@@ -257,6 +279,33 @@ public final class CoordinationSimulation implements LongConsumer {
                 revokeForever(machine, coordination.locks());
             }
             count(machine, coordination.counter("n"));
+            keepASession(machine);
+        }
+
+        /** The holder of a lock stops at its first doubt, and so would miss a renewal that is wrongly confirmed. */
+        private void keepASession(Machines.Machine machine) {
+            whenDone(Session.open(machine.node(), TIMEOUT), (session, failure) -> {
+                if (failure == null) {
+                    watch(machine, session);
+                } else if (!isOver) {
+                    machine.later(machines.upTo(1_000), () -> keepASession(machine));
+                }
+            });
+        }
+
+        private void watch(Machines.Machine machine, Session session) {
+            if (machines.endedSessions.contains(session.id())
+                    && !session.remaining().isZero()
+                    && !wasFrozen(machine)) {
+                violated("Sure Means Open", machine.id + " counts on session " + session.id() + ", which has ended");
+            }
+            if (isOver) {
+                session.close();
+            } else if (session.hasEnded()) {
+                keepASession(machine);
+            } else {
+                machine.later(Duration.ofMillis(100), () -> watch(machine, session));
+            }
         }
 
         /** Lists the locks, and revokes one from a holder. */

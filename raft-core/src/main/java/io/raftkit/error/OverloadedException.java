@@ -36,8 +36,7 @@ public final class OverloadedException extends RaftException {
      * and disks, commands wait as long as they can still be answered within {@code requestTimeout}. Once one cannot,
      * the node refuses the excess at once, until the overload has ended.
      *
-     * <p>Session renewals are exempt from this limit, but they also wait behind the backlog. If they are delayed for
-     * more than half the session timeout, even by a single slow query, the session's owner can lose its locks.
+     * <p>Session renewals are exempt from this limit, and do not wait for the state machine.
      */
     public boolean isBacklog() {
         return isBacklog;

@@ -129,7 +129,7 @@ public final class ClientSession {
         this.backlog = new SessionBacklog(window, link);
         this.load = new LoadLimit(link.requestTimeout(), openedAt.nanos());
         this.deadlines = new Deadlines(link);
-        this.retransmission = new RetransmissionTimer(link::schedule, this::oldest, renewal::renewNow);
+        this.retransmission = new RetransmissionTimer(link::schedule, this::oldest, renewal::probe);
         this.stop = () -> end(() -> unknown(whyStopped(link)), () -> stopped(link));
     }
 

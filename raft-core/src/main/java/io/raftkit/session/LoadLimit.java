@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /**
  * Limits the pending commands of a bulk load to as many as its session got answered in the last period of a second. So
- * the loads of all sessions together queue about a second of work ahead of other clients' reads and keep-alives
+ * the loads of all sessions together queue about a second of work ahead of other clients' reads and commands
  * (Little's law). While the cluster keeps up, the limit doubles with each round trip.
  *
  * <p>Not thread-safe: the lock of its {@link ClientSession} guards it.
@@ -12,7 +12,7 @@ import java.time.Duration;
 final class LoadLimit {
     private static final int MIN_COMMANDS = 64;
 
-    /** Does not grow with {@code requestTimeout}, because the timeouts of other clients' sessions do not either. */
+    /** Does not grow with {@code requestTimeout}, because other clients wait behind the load. */
     private static final Duration LONGEST_PERIOD = Duration.ofSeconds(1);
 
     private final long periodNanos;

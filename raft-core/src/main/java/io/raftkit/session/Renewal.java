@@ -1,12 +1,13 @@
 package io.raftkit.session;
 
 import io.raftkit.model.ClockReading;
+import io.raftkit.session.SessionRequest.KeepAlive;
 import io.raftkit.spi.SessionLink;
 import java.time.Duration;
 
 /**
- * Keeps a session alive while it has no commands, and knows for how long the cluster is certain to keep it. The answer
- * to a keep-alive request also shows which commands were lost.
+ * Keeps a session alive while it has no commands, and knows for how long the cluster is certain to keep it. Also finds
+ * out which commands were lost.
  */
 final class Renewal {
     /** The number of keep-alive requests per session timeout. */
@@ -46,40 +47,52 @@ final class Renewal {
         });
     }
 
-    /** Sends a keep-alive request at once, to find out which commands were lost. */
-    void renewNow() {
-        renewAfter(Duration.ZERO);
-    }
-
+    /** Renews the session unless it was renewed lately. A renewal overtakes commands, so lost ones need a probe. */
     private void renewIfIdle() {
-        renewAfter(timeout.dividedBy(2 * RENEWALS));
-    }
-
-    /** Sends a keep-alive request if the last renewal is at least {@code silence} ago. */
-    private void renewAfter(Duration silence) {
         ClockReading now = link.clocks();
-        long answered;
-        long next;
+        KeepAlive renewal;
+        boolean awaitsAnswers;
         synchronized (session) {
-            if (session.hasEnded() || now.nanosSince(renewed) < silence.toNanos()) {
+            if (session.hasEnded() || now.nanosSince(renewed) < timeout.toNanos() / (2 * RENEWALS)) {
                 return;
             }
-            answered = window.answered();
+            renewal = KeepAlive.renewal(session.id(), window.answered());
+            awaitsAnswers = !window.isEmpty() || window.hasResultsToKeep();
+        }
+        send(renewal, now, () -> {});
+        if (awaitsAnswers) {
+            probe();
+        }
+    }
+
+    /** Sends a keep-alive request that is answered after all earlier requests, to find out which of them were lost. */
+    void probe() {
+        ClockReading now = link.clocks();
+        KeepAlive probe;
+        long next;
+        synchronized (session) {
+            if (session.hasEnded()) {
+                return;
+            }
+            probe = new KeepAlive(session.id(), window.answered());
             next = window.nextAttempt();
         }
-        var unused = link.applyRequest(new SessionRequest.KeepAlive(session.id(), answered).encode())
-                .whenComplete((applied, failure) -> {
-                    if (applied == null && link.isGroupUnknown()) {
-                        session.groupRemoved();
-                    } else if (applied == null) {
-                        retry();
-                    } else if (SessionResponse.decode(applied.result()).isDone()) {
-                        renewed(now);
-                        session.overtaken(next);
-                    } else {
-                        session.expired();
-                    }
-                });
+        send(probe, now, () -> session.overtaken(next));
+    }
+
+    private void send(KeepAlive request, ClockReading now, Runnable whenDone) {
+        var unused = link.applyRequest(request.encode()).whenComplete((applied, failure) -> {
+            if (applied == null && link.isGroupUnknown()) {
+                session.groupRemoved();
+            } else if (applied == null) {
+                retry();
+            } else if (SessionResponse.decode(applied.result()).isDone()) {
+                renewed(now);
+                whenDone.run();
+            } else {
+                session.expired();
+            }
+        });
     }
 
     private void retry() {

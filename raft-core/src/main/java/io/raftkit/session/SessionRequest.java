@@ -56,7 +56,8 @@ public sealed interface SessionRequest {
     }
 
     /**
-     * Keeps an idle session open.
+     * Keeps an idle session open. It is answered after the session's earlier requests, and so shows which of them were
+     * lost, unless it is a {@link #renewal}.
      *
      * @param keep if bit i is set, the result of command {@code keepFrom + i} is kept even after the client has it,
      *     because the holder of its {@link Handle} may ask for it
@@ -64,6 +65,14 @@ public sealed interface SessionRequest {
     record KeepAlive(long session, long answered, long keepFrom, long keep) implements SessionRequest {
         public KeepAlive(long session, long answered) {
             this(session, answered, 0, 0);
+        }
+
+        /**
+         * A keep-alive that may overtake the session's other requests, and is answered as soon as it is committed. It
+         * is applied like any other. The index of its answer is one that the leader has applied.
+         */
+        public static KeepAlive renewal(long session, long answered) {
+            return new KeepAlive(session, answered, RENEWAL, 0);
         }
     }
 
@@ -92,6 +101,9 @@ public sealed interface SessionRequest {
     /** The sequence number of a request that has no place in the order of its session. */
     long UNORDERED = 0;
 
+    /** The {@link KeepAlive#keepFrom} that marks a {@link KeepAlive#renewal}. */
+    long RENEWAL = -1;
+
     /** Bytes that an {@link Apply} request adds to a command; a ticket adds 8 more. */
     int HEADER_BYTES = 1 + 3 * Long.BYTES;
 
@@ -115,9 +127,22 @@ public sealed interface SessionRequest {
         return !encoded.isEmpty() && encoded.at(0) == OPEN;
     }
 
-    /** Whether an encoded request is a {@link KeepAlive}. */
+    /** Whether an encoded request is a {@link KeepAlive#renewal}. */
     static boolean renews(Bytes encoded) {
-        return !encoded.isEmpty() && encoded.at(0) == KEEP_ALIVE;
+        return encoded.length() == 1 + 4 * Long.BYTES
+                && encoded.at(0) == KEEP_ALIVE
+                && encoded.longAt(1 + 2 * Long.BYTES) == RENEWAL;
+    }
+
+    /** The sessions that the request in an entry may end. */
+    static List<Long> endedBy(LogEntry entry) {
+        Bytes encoded = entry.payload();
+        if (encoded.isEmpty() || (encoded.at(0) != CLOSE && encoded.at(0) != EXPIRE)) {
+            return List.of();
+        }
+        return of(entry) instanceof Expire expire
+                ? expire.sessions().stream().map(Silent::session).toList()
+                : List.of(sessionOf(encoded));
     }
 
     /** Whether the encoded request has a command for the state machine. */
@@ -153,7 +178,7 @@ public sealed interface SessionRequest {
         } else if (this instanceof Open open) {
             return write(1 + Integer.BYTES, target -> target.put(OPEN).putInt(open.timeoutMillis()));
         } else if (this instanceof KeepAlive alive) {
-            return alive.keep() == 0
+            return alive.keep() == 0 && alive.keepFrom() != RENEWAL
                     ? write(KEEP_ALIVE, alive.session(), alive.answered())
                     : write(KEEP_ALIVE, alive.session(), alive.answered(), alive.keepFrom(), alive.keep());
         } else if (this instanceof Close close) {

@@ -56,6 +56,9 @@ public record SessionResponse(Status status, Bytes result) {
     public static final SessionResponse APPLIED_BEFORE =
             new SessionResponse(Status.ANSWERED, Bytes.wrap(new byte[] {1}));
 
+    /** The encoded response to a renewal that is committed, but not applied yet: {@code DONE} with a marker byte. */
+    public static final Bytes CONFIRMED = Bytes.wrap(new byte[] {Status.DONE.code, 1});
+
     /** The encoded response to a command with an empty result. Shared, because servers retain many of these. */
     private static final Bytes DONE_WITHOUT_RESULT = Bytes.wrap(new byte[] {Status.DONE.code});
 

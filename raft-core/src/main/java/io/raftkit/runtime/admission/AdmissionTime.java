@@ -4,9 +4,9 @@ package io.raftkit.runtime.admission;
 enum AdmissionTime {
     /** The unit of all short waits. */
     TICK(5),
-    /** Work before the state machine, in a burst. A client loses its locks if a renewal waits for 5.7 s behind it. */
+    /** Work before the state machine, in a burst. The rest of the timeout allows for errors of the estimate. */
     COMMAND_BURST(50),
-    /** The same for queries, which delay no renewal. */
+    /** The same for queries, which can still be refused if the estimate was wrong. */
     QUERY_BURST(75),
     /** The first measurement of commands. It is short, because a command in the log cannot be refused. */
     COMMAND_SAMPLE(5),

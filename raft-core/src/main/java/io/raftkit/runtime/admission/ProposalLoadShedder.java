@@ -8,6 +8,7 @@ import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.session.Bottleneck;
+import io.raftkit.session.SessionRequest;
 import io.raftkit.spi.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
@@ -116,11 +117,11 @@ public final class ProposalLoadShedder {
 
     /**
      * Lets a session's request pass the queue if it has no command, or a small one within the budget of this tick.
-     * It never passes the session's own commands, which the session would then take for lost.
+     * Only a renewal passes the session's own commands: after any other answer, the session would take them for lost.
      */
     private synchronized boolean tryPass(Proposal request) {
         long session = ProposalQueue.sessionOf(request);
-        if (waiting.hasRequestOf(session)) {
+        if (waiting.hasRequestOf(session) && !SessionRequest.renews(request.command())) {
             return false;
         }
         if (!ProposalQueue.hasCommand(request)) {
@@ -241,10 +242,6 @@ public final class ProposalLoadShedder {
         if (!waiting.isEmpty()) {
             apply.execute(advance);
         }
-    }
-
-    public synchronized boolean hasRequestOf(long session) {
-        return waiting.hasRequestOf(session);
     }
 
     /** The number of commands that the apply loop has refused for an overload. */

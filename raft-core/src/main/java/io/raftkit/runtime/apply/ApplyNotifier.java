@@ -7,6 +7,7 @@ import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.request.PendingProposals;
 import io.raftkit.runtime.request.PendingReads;
 import io.raftkit.runtime.session.EventFeed;
+import io.raftkit.runtime.session.LoggedRenewals;
 import io.raftkit.runtime.session.SessionExpiry;
 import io.raftkit.runtime.snapshot.SnapshotTaker;
 import io.raftkit.runtime.snapshot.StateCommitter;
@@ -23,6 +24,7 @@ final class ApplyNotifier {
     private final PendingReads reads;
     private final EventFeed events;
     private final LeaderTimers timers;
+    private final LoggedRenewals renewals;
     private final SessionExpiry sessionExpiry;
     private final RunChecksums checksums;
     private final StateHasher hasher;
@@ -38,6 +40,7 @@ final class ApplyNotifier {
             PendingReads reads,
             EventFeed events,
             LeaderTimers timers,
+            LoggedRenewals renewals,
             SessionExpiry sessionExpiry,
             RunChecksums checksums,
             StateHasher hasher,
@@ -48,6 +51,7 @@ final class ApplyNotifier {
         this.reads = reads;
         this.events = events;
         this.timers = timers;
+        this.renewals = renewals;
         this.sessionExpiry = sessionExpiry;
         this.checksums = checksums;
         this.hasher = hasher;
@@ -63,6 +67,7 @@ final class ApplyNotifier {
         reads.applied(cursor.lastApplied());
         events.deliver();
         timers.applied(cursor.lastTerm());
+        renewals.applied(cursor.lastApplied());
         sessionExpiry.applied(proposals::expire);
         hasher.applied();
         long bytes = LogEntry.sizeBytes(entries);
@@ -79,6 +84,7 @@ final class ApplyNotifier {
         timers.applied(cursor.lastTerm());
         checksums.restored(cursor.lastApplied());
         hasher.restored();
+        renewals.applied(cursor.lastApplied());
         sessionExpiry.applied(proposals::expire);
         committer.restored(snapshot);
         afterApplying.run();

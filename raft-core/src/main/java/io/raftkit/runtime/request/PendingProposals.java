@@ -31,12 +31,15 @@ import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
 import io.raftkit.session.Bottleneck;
 import io.raftkit.session.SessionRequest;
+import io.raftkit.session.SessionResponse;
 import io.raftkit.spi.EventLoop;
 import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -123,6 +126,10 @@ public final class PendingProposals {
         final List<RequestId> requests;
         int decided;
 
+        /** The positions of the renewals that were answered at their commit; null if there are none. */
+        @Nullable
+        BitSet confirmed;
+
         Batch(LogId first, List<RequestId> requests) {
             this.term = first.term();
             this.firstIndex = first.index();
@@ -134,8 +141,17 @@ public final class PendingProposals {
             return firstIndex + decided;
         }
 
+        /** Takes the next proposal; null if it has its answer already. */
+        @Nullable
         RequestId next() {
-            return requests.get(decided++);
+            int position = decided++;
+            return confirmed != null && confirmed.get(position) ? null : requests.get(position);
+        }
+
+        RequestId confirm(int position) {
+            confirmed = confirmed == null ? new BitSet() : confirmed;
+            confirmed.set(position);
+            return requests.get(position);
         }
 
         boolean isDecided() {
@@ -216,20 +232,8 @@ public final class PendingProposals {
         return answer;
     }
 
-    /**
-     * Proposes to end the listed sessions, except those that are only silent because their requests are queued here.
-     */
+    /** Proposes to end sessions, without awaiting the result. If that is refused at once, it is only logged. */
     public void expire(SessionRequest.Expire request) {
-        List<SessionRequest.Silent> silent = request.sessions().stream()
-                .filter(each -> !shedder.hasRequestOf(each.session()))
-                .toList();
-        if (!silent.isEmpty()) {
-            propose(new SessionRequest.Expire(request.term(), silent));
-        }
-    }
-
-    /** Proposes a session request without awaiting its result. If it is refused at once, that is only logged. */
-    private void propose(SessionRequest request) {
         try {
             inbox.offer(open(request.encode(), true, Proposal.UNCHECKED, new Result(isOwnThread)));
         } catch (RaftException e) {
@@ -245,12 +249,7 @@ public final class PendingProposals {
     /** Proposes a command of a client, which is also told the index. */
     CompletableFuture<Applied> apply(Bytes command, boolean isOfSession, int checkedBy) {
         ResultWithIndex answer = new ResultWithIndex(isOwnThread);
-        boolean isAdmitted = shedder.offer(open(command, isOfSession, checkedBy, answer));
-        if (!isAdmitted && isOfSession && SessionRequest.renews(command) && !availability.isLeader()) {
-            // The leader cannot see this queue, and must not expire the session. The client must not get the answer to
-            // this copy: it would take its queued commands for lost.
-            propose(new SessionRequest.KeepAlive(SessionRequest.sessionOf(command), 0));
-        }
+        shedder.offer(open(command, isOfSession, checkedBy, answer));
         return answer;
     }
 
@@ -270,7 +269,7 @@ public final class PendingProposals {
         synchronized (requests) {
             Request request =
                     new Request(new Proposal(requests.nextId(), command, isOfSession, checkedBy), now, answer);
-            requests.reserve(request.bytes());
+            requests.reserve(request.bytes(), isOfSession && SessionRequest.renews(command));
             requests.add(request);
             return request.proposal();
         }
@@ -383,10 +382,29 @@ public final class PendingProposals {
             RequestId request = batch.next();
             if (batch.term == entries.get(at).term()) {
                 waiting[at] = request;
-            } else {
+            } else if (request != null) {
                 lost.add(request);
             }
         }
+    }
+
+    /** Answers a renewal whose entry is committed. On the raft loop, because the apply loop may be busy for long. */
+    public void confirm(LogId entry, long appliedIndex) {
+        RequestId request = takeConfirmed(entry);
+        if (request != null) {
+            applied(request, appliedIndex, SessionResponse.CONFIRMED);
+        }
+    }
+
+    private synchronized @Nullable RequestId takeConfirmed(LogId entry) {
+        for (Iterator<Batch> latestFirst = accepted.descendingIterator(); latestFirst.hasNext(); ) {
+            Batch batch = latestFirst.next();
+            long position = entry.index() - batch.firstIndex;
+            if (batch.term == entry.term() && position >= batch.decided && position < batch.requests.size()) {
+                return batch.confirm((int) position);
+            }
+        }
+        return null;
     }
 
     /** Completes a proposal whose entry was applied. */
@@ -419,7 +437,10 @@ public final class PendingProposals {
         List<RequestId> removed = new ArrayList<>();
         for (Batch batch : accepted) {
             while (!batch.isDecided() && batch.index() <= index) {
-                removed.add(batch.next());
+                RequestId request = batch.next();
+                if (request != null) {
+                    removed.add(request);
+                }
             }
         }
         accepted.removeIf(Batch::isDecided);
@@ -448,8 +469,18 @@ public final class PendingProposals {
     /** Completes a forwarded proposal with the leader's answer. */
     public void onResponse(Message.ProposalResponse response) {
         shedder.answered(response.request().number(), response.index());
-        apply.execute(lifecycle.guard(() -> decide(
-                response.request(), response.outcome(), response.index(), response.result(), response.leader())));
+        Runnable answer = lifecycle.guard(() ->
+                decide(response.request(), response.outcome(), response.index(), response.result(), response.leader()));
+        if (isConfirmation(response)) {
+            answer.run(); // calls no code of the application
+        } else {
+            apply.execute(answer);
+        }
+    }
+
+    private boolean isConfirmation(Message.ProposalResponse response) {
+        Request request = response.result().equals(SessionResponse.CONFIRMED) ? requests.get(response.request()) : null;
+        return request != null && request.proposal().isOfSession() && SessionRequest.renews(request.command());
     }
 
     /** Answers the client, or the server that forwarded its proposal. */

@@ -83,11 +83,17 @@ final class PendingRequests<R extends PendingRequests.Request> {
      *
      * @throws OverloadedException if the pending requests would exceed the limit
      */
-    synchronized void reserve(long moreBytes) {
+    void reserve(long moreBytes) {
+        reserve(moreBytes, false);
+    }
+
+    /** The renewals of sessions may exceed the limit by an eighth, so that commands that fill it cost no lock. */
+    synchronized void reserve(long moreBytes, boolean isRenewal) {
         long bytes = budget.used();
-        if (bytes + moreBytes > settings.config().maxPendingBytes() && bytes > 0) {
-            throw new OverloadedException(settings + " has pending requests of " + bytes
-                    + " bytes, and maxPendingBytes is " + settings.config().maxPendingBytes());
+        long limit = settings.config().maxPendingBytes();
+        if (bytes + moreBytes - (isRenewal ? limit / 8 : 0) > limit && bytes > 0) {
+            throw new OverloadedException(
+                    settings + " has pending requests of " + bytes + " bytes, and maxPendingBytes is " + limit);
         }
         if (!budget.allows(moreBytes)) {
             throw new OverloadedException(settings + " has pending requests of " + bytes

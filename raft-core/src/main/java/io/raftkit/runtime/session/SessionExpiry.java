@@ -18,7 +18,8 @@ import java.util.function.Consumer;
 
 /**
  * Lets a leader end the sessions of silent clients, by an entry in the log. It counts only the time that it has
- * measured itself, in its current term: a change of leader, an outage, or a clock that is set expires no session.
+ * measured itself, in its current term: a change of leader, an outage, or a clock that is set expires no session. Nor
+ * is a session silent while its renewal waits in the log for the state machine.
  */
 @NodeScope
 public final class SessionExpiry {
@@ -45,6 +46,7 @@ public final class SessionExpiry {
     private record Heard(long index, long silentNanos) {}
 
     private final ReplicatedState state;
+    private final LoggedRenewals renewals;
     private final EventLoop apply;
     private final Lifecycle lifecycle;
     private final QuietTime quiet;
@@ -78,13 +80,20 @@ public final class SessionExpiry {
     private long timer;
 
     @Inject
-    SessionExpiry(ReplicatedState state, NodeLoops loops, Lifecycle lifecycle, NodeSettings settings, QuietTime quiet) {
+    SessionExpiry(
+            ReplicatedState state,
+            LoggedRenewals renewals,
+            NodeLoops loops,
+            Lifecycle lifecycle,
+            NodeSettings settings,
+            QuietTime quiet) {
         this.atOnce = Math.max(
                 1,
                 Math.min(
                         MAX_AT_ONCE,
                         SessionRequest.Expire.fitting(settings.config().maxCommandBytes())));
         this.state = state;
+        this.renewals = renewals;
         this.apply = loops.apply();
         this.lifecycle = lifecycle;
         this.quiet = quiet;
@@ -165,7 +174,7 @@ public final class SessionExpiry {
             leastLeft = Math.min(leastLeft, left);
             if (left > 0) {
                 untilCheck = Math.min(untilCheck, Math.max(left, MIN_CHECK_NANOS));
-            } else if (silent.size() < atOnce) {
+            } else if (silent.size() < atOnce && !renewals.hasRenewalOf(session.id)) {
                 silent.add(new Silent(session.id, session.lastIndex));
             }
             heard.put(session.id, new Heard(session.lastIndex, silentNanos));

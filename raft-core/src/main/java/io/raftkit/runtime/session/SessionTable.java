@@ -17,7 +17,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -85,7 +85,7 @@ final class SessionTable {
      */
     private record Slot(long sequence, long ticket, boolean hasHistory) {}
 
-    private final Map<Long, Session> sessions = new TreeMap<>();
+    private final Map<Long, Session> sessions = new ConcurrentSkipListMap<>();
     private final Histories histories = new Histories();
 
     /** The members' declared versions and schemas. They are kept here because they are stored with the sessions. */
@@ -95,6 +95,11 @@ final class SessionTable {
 
     int size() {
         return sessions.size();
+    }
+
+    /** From any thread. */
+    boolean isOpen(long session) {
+        return sessions.containsKey(session);
     }
 
     /** All sessions. Must not be changed. */

@@ -15,11 +15,6 @@ class AdmissionTimeTest {
     }
 
     @Test
-    void aRenewalBehindAFullBacklogIsAnsweredBeforeALockOfTenSecondsIsLost() {
-        assertThat(of(AdmissionTime.COMMAND_BURST).plus(of(AdmissionTime.TICK))).isLessThan(Duration.ofMillis(5700));
-    }
-
-    @Test
     void aFollowerAllowsMoreThanTwiceTheLatencyOfTheLeader() {
         assertThat(of(AdmissionTime.FORWARDED_BACKLOG))
                 .isGreaterThan(of(AdmissionTime.SHORT_BACKLOG).multipliedBy(2));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkit.consensus.Effect;
 import io.raftkit.consensus.Message;
 import io.raftkit.error.OutcomeUnknownException;
+import io.raftkit.error.OverloadedException;
 import io.raftkit.error.ProposalLostException;
 import io.raftkit.error.RaftException;
 import io.raftkit.fixtures.VirtualLoop;
@@ -26,10 +27,12 @@ import io.raftkit.runtime.node.Measurements;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
+import io.raftkit.session.SessionRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 import org.assertj.core.api.Assertions;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -53,6 +56,23 @@ class PendingProposalsTest {
         PendingProposals.Result answer = new PendingProposals.Result(() -> false);
         acceptedAt(term, index, answer);
         return answer;
+    }
+
+    private void propose(Bytes request) {
+        var unused = proposals.open(request, true, Proposal.UNCHECKED, new PendingProposals.Result(() -> false));
+    }
+
+    @Test
+    void commandsThatFillMaxPendingBytesLeaveRoomForARenewal() {
+        for (int length : new int[] {100_000, 1}) {
+            Bytes command = Bytes.wrap(new byte[length]);
+            Assertions.assertThatThrownBy(() -> Stream.generate(() -> command).forEach(this::propose))
+                    .isInstanceOf(OverloadedException.class);
+        }
+
+        propose(SessionRequest.KeepAlive.renewal(1, 0).encode());
+
+        assertThat(proposals.bytes()).isGreaterThan(settings.config().maxPendingBytes());
     }
 
     private void acceptedAt(long term, long index, PendingProposals.Answer<?> answer) {

@@ -43,7 +43,9 @@ class SessionExpiryTest {
     private final ReplicatedState state = new ReplicatedState(ApplicationState.of(new Text()), new EventFeed(), 0);
     private final NodeLoops loops = new NodeLoops(loop, new MemoryNetwork().transport(SELF), settings);
     private final QuietTime quiet = new QuietTime(loops, settings);
-    private final SessionExpiry expiry = new SessionExpiry(state, loops, new Lifecycle(settings), settings, quiet);
+    private final LoggedRenewals renewals = new LoggedRenewals(state);
+    private final SessionExpiry expiry =
+            new SessionExpiry(state, renewals, loops, new Lifecycle(settings), settings, quiet);
     private final List<SessionRequest> proposed = new ArrayList<>();
 
     /** A loop whose process can be stopped, while the clock goes on. */
@@ -85,6 +87,19 @@ class SessionExpiryTest {
         assertThat(proposed).isEmpty();
         time.pass(Duration.ofMillis(1));
         assertThat(proposed).containsExactly(new Expire(1, List.of(new Silent(1, 1))));
+    }
+
+    @Test
+    void aSessionWhoseRenewalWaitsForTheStateMachineIsNotSilent() {
+        Bytes renewal = SessionRequest.KeepAlive.renewal(1, 0).encode();
+        renewals.appended(List.of(LogEntry.of(new LogId(1, 2), EntryType.SESSION, 0, renewal)), true);
+        time.pass(Duration.ofSeconds(20));
+        assertThat(proposed).isEmpty();
+
+        renewals.applied(2);
+        apply(2, SessionRequest.decode(renewal));
+        time.pass(Duration.ofSeconds(6));
+        assertThat(proposed).containsExactly(new Expire(1, List.of(new Silent(1, 2))));
     }
 
     @Test
