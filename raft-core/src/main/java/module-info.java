@@ -7,6 +7,7 @@ module io.raftkit.core {
     requires com.google.protobuf;
     requires org.slf4j;
     requires static com.fasterxml.jackson.databind;
+    requires static java.management;
     requires static tools.jackson.databind;
 
     exports io.raftkit;

@@ -106,11 +106,13 @@ public final class Session implements AutoCloseable {
      * method waits earlier, so that other clients are still served: it keeps about a second of work pending, but at
      * least 64 commands.
      *
-     * <p>Do not call it while you hold a lock that {@code apply} or a callback takes: it can wait after 64 commands,
-     * which then never complete, so it deadlocks. Use {@link #propose(Bytes)} under such a lock.
+     * <p>While you hold a lock that {@code apply} or a callback waits for, no command completes. This method notices
+     * that after 0.1 s, and goes on until the session is full. It cannot see read locks, semaphores, or the locks of a
+     * virtual thread: use {@link #propose(Bytes)} under those.
      *
      * @throws InterruptedException if the thread is interrupted while it waits; the command is not proposed
-     * @throws IllegalStateException on a thread that runs callbacks of the node or client
+     * @throws IllegalStateException on a thread that runs callbacks of the node or client, or if the session is full
+     *     and a lock of the caller blocks its answers; the command is not proposed
      */
     public CompletableFuture<Bytes> proposeWhenRoom(Bytes command) throws InterruptedException {
         return session.proposeWhenRoom(command);

@@ -87,7 +87,7 @@ class BulkLoadIT {
         node.start();
         producer.start();
         Eventually.holds(
-                "the producer waits", () -> proposed.get() > 40 && producer.getState() == Thread.State.WAITING);
+                "the producer waits", () -> proposed.get() > 40 && producer.getState() == Thread.State.TIMED_WAITING);
     }
 
     @AfterEach

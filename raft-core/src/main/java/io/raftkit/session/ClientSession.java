@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClientSession {
     private static final Duration SHORTEST_DELAY = Duration.ofMillis(10);
     private static final Duration LONGEST_DELAY = Duration.ofMillis(500);
+    private static final long DEADLOCK_CHECK_MILLIS = 100;
 
     /** One attempt to send a command. Attempts are numbered in the order in which they are sent. */
     private record Attempt(long number, Command command, SessionRequest request, ClockReading sentAt) {}
@@ -111,6 +112,9 @@ public final class ClientSession {
 
     /** The time that the latest answer took. Measured only while the send window is narrowed. */
     private long roundTripNanos;
+
+    /** The caller of {@link #proposeWhenRoom} whose lock has blocked all answers since the last one. */
+    private @Nullable Thread blocker;
 
     private boolean isResendScheduled;
     private Duration delay = SHORTEST_DELAY;
@@ -240,14 +244,45 @@ public final class ClientSession {
         Bytes command = addressed(content);
         link.check(command);
         Answer answer = new Answer();
-        RaftException refusal;
-        synchronized (this) {
-            while (end == null && !hasRoomToLoad(command)) {
-                wait();
+        while (true) {
+            boolean hasRoom;
+            RaftException refusal;
+            synchronized (this) {
+                hasRoom = awaitRoom(command);
+                refusal = hasRoom ? admit(command, 0, SessionBacklog.NO_DEADLINE, answer) : null;
             }
-            refusal = admit(command, 0, SessionBacklog.NO_DEADLINE, answer);
+            if (hasRoom) {
+                return withoutAddress(sendUnless(refusal, answer));
+            }
+            // Without this object's lock, which a thread that delivers answers may wait for at any time.
+            CallerLocks.findBlockedDelivery().ifPresent(blocked -> blocksAnswers(command, blocked));
         }
-        return withoutAddress(sendUnless(refusal, answer));
+    }
+
+    /** Returns false if there is no room, and no answer has arrived for {@link #DEADLOCK_CHECK_MILLIS}. */
+    private synchronized boolean awaitRoom(Bytes command) throws InterruptedException {
+        while (end == null && !hasRoomToLoad(command) && !mayExceedLoad(command)) {
+            long oldest = window.oldest();
+            wait(DEADLOCK_CHECK_MILLIS);
+            if (window.oldest() == oldest) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean mayExceedLoad(Bytes command) {
+        return Thread.currentThread().equals(blocker) && window.hasRoomFor(command, link.maxPendingBytes());
+    }
+
+    /** No answer can make room while the caller holds its lock, so the caller may fill the session instead. */
+    private synchronized void blocksAnswers(Bytes command, String blocked) {
+        if (!window.hasRoomFor(command, link.maxPendingBytes())) {
+            throw new IllegalStateException("proposeWhenRoom() would deadlock: the session is full with "
+                    + window.size() + " commands, and none can be answered until the caller releases a lock, because "
+                    + blocked + ". This command was not proposed. Load outside the lock, or in smaller batches");
+        }
+        blocker = Thread.currentThread();
     }
 
     synchronized boolean hasRoomToLoad(Bytes command) {
@@ -305,7 +340,8 @@ public final class ClientSession {
         if (end != null) {
             return end.get();
         }
-        if (!window.hasRoomFor(command, link.maxPendingBytes()) || !backlog.tryAdmit(maxWaitNanos)) {
+        if (!window.hasRoomFor(command, link.maxPendingBytes())
+                || !(Thread.currentThread().equals(blocker) || backlog.tryAdmit(maxWaitNanos))) {
             return new OverloadedException(
                     window.size() + " commands of this session are pending: proposeWhenRoom waits for room");
         }
@@ -394,6 +430,7 @@ public final class ClientSession {
         if (isFirst) {
             load.answered(link.nanoTime());
         }
+        blocker = null;
         notifyAll(); // producers wait for room
         if (window.isNarrowed() || window.hasSendable()) {
             sendMore(sent);

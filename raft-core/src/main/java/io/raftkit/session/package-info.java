@@ -7,6 +7,7 @@
  *                       ├ CommandWindow    the commands without an answer, and which of them to send again
  *                       ├ Renewal          keep-alive requests, and how long the session certainly lasts
  *                       ├ ResultRetention  makes the cluster keep the results that handles may ask for
+ *                       ├ CallerLocks      finds the deadlock of a bulk load under a lock
  *                       ├ RetransmissionTimer
  *                       └ Deadlines ─▶ Handle ─▶ OutcomeQuery
  * </pre>
