@@ -59,6 +59,11 @@ record Platform(
                 apply);
     }
 
+    Platform withApplyMicros(int micros) {
+        return new Platform(
+                machines, groups, leaders, linkBytesPerSecond, roundTripMillis, diskBytesPerSecond, syncMillis, micros);
+    }
+
     boolean hasHosts() {
         return groups > 1;
     }

@@ -215,16 +215,36 @@ final class Testbed {
         } else if (disturbance instanceof Disturbance.SlowCommand) {
             machines.forEach(machine -> machine.states().get(0).stallNanos = nanos);
         } else if (disturbance instanceof Disturbance.Isolation) {
-            for (Machine other : machines) {
-                network.cut(leader.id(), other.id());
-                network.cut(other.id(), leader.id());
-            }
-            after(nanos, network::restoreLinks);
+            isolate(leader, nanos);
+        } else if (disturbance instanceof Disturbance.Absence) {
+            isolate(machines.get(machines.size() - 1), nanos);
         } else if (disturbance instanceof Disturbance.Handover) {
             var unused = leader.replicas().get(0).administration().transferLeadership();
         } else {
             throw new IllegalArgumentException(disturbance + " is no disturbance of machines");
         }
+    }
+
+    private void isolate(Machine machine, long nanos) {
+        for (Machine other : machines) {
+            network.cut(machine.id(), other.id());
+            network.cut(other.id(), machine.id());
+        }
+        after(nanos, network::restoreLinks);
+    }
+
+    /** Runs until the last machine is at most 2 s behind the first group's leader, or until {@code end}. */
+    boolean catchesUpBy(long end) {
+        RaftNode returned = replica(0, machines.size() - 1);
+        while (now() < end) {
+            long begun = now();
+            long target = replica(0, leaders[0]).status().lastApplied();
+            var unused = runUntil(() -> returned.status().lastApplied() >= target || now() >= end);
+            if (now() < end && now() - begun <= SECONDS.toNanos(2)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     long now() {

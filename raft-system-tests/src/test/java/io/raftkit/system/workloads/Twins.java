@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 /**
  * Checks that a disturbance leaves nothing behind. Two equal clusters get the same light load, and only one meets the
  * disturbance. From 15 s after its backlog has drained, it must fail no call that succeeds in its twin, and its
- * latencies must be close to the twin's.
+ * latencies must be close to the twin's. A burst for a slow state machine must not cost a lock either.
  */
 public final class Twins {
     private static final long RECOVERY_NANOS = SECONDS.toNanos(15);
@@ -57,6 +57,9 @@ public final class Twins {
             if (!differences.isEmpty()) {
                 findings.add("%s in %s\n  disturbed: %s\n  twin:      %s".formatted(differences, load, calls, ofTwin));
             }
+        }
+        if (workload.disturbance() instanceof Disturbance.Burst && disturbed.lostLocks() > 0) {
+            findings.add("the backlog has cost " + disturbed.lostLocks() + " locks");
         }
         if (!findings.isEmpty()) {
             throw new AssertionError(String.join("\n", findings) + "\nWorkload:\n" + workload);

@@ -24,13 +24,30 @@ record Workload(long seed, Platform platform, List<Load> light, Disturbance dist
 
     static Workload draw(long seed) {
         SplittableRandom random = new SplittableRandom(seed).split();
+        if (seed % 8 == 6) {
+            Platform platform = Platform.draw(random, false).withApplyMicros(Draw.one(random, 5_000, 10_000));
+            return new Workload(seed, platform, light(random, platform), burst(random, platform));
+        } else if (seed % 8 == 7) {
+            Platform platform = Platform.draw(random, true);
+            return new Workload(seed, platform, light(random, platform), absence(random, platform));
+        }
         boolean hasSurge = Draw.chance(random, 0.6);
         Platform platform = Platform.draw(random, hasSurge || random.nextBoolean());
+        return new Workload(
+                seed, platform, light(random, platform), hasSurge ? surge(random, platform) : fault(random));
+    }
+
+    private static List<Load> light(RandomGenerator random, Platform platform) {
         List<Load> light = new ArrayList<>(List.of(trickle(random, platform), batches(random, platform)));
         if (random.nextBoolean()) {
             light.add(new Load(0, Draw.one(random, Place.values()), Caller.LOCK_HOLDER, 20, new Batches(2, 2000)));
         }
-        return new Workload(seed, platform, List.copyOf(light), hasSurge ? surge(random, platform) : fault(random));
+        return List.copyOf(light);
+    }
+
+    /** How many machines have callers, from the first one on. */
+    int callingMachines() {
+        return platform.machines() - (disturbance instanceof Disturbance.Absence ? 1 : 0);
     }
 
     /** The same workload with other random times. Timing 0 is this one. */
@@ -69,11 +86,31 @@ record Workload(long seed, Platform platform, List<Load> light, Disturbance dist
         };
     }
 
-    /** About half of the surges can be served within the request timeout. */
-    private static Disturbance surge(RandomGenerator random, Platform platform) {
-        int bytes = platform.applyMicros() >= 1000
+    /** A length of commands with which the bottleneck serves a few hundred a second at most. */
+    private static int heavyBytes(RandomGenerator random, Platform platform) {
+        return platform.applyMicros() >= 1000
                 ? Draw.one(random, 100, 5000, 20_000)
                 : Math.min(MAX_COMMAND_BYTES, platform.bytesPerSecond() / Draw.one(random, 50, 150));
+    }
+
+    /** Up to two timeouts of a lock holder's session of work. */
+    private static Disturbance burst(RandomGenerator random, Platform platform) {
+        int bytes = heavyBytes(random, platform);
+        int commands = (int) (platform.capacity(bytes) * Draw.one(random, 3, 6, 8, 20));
+        return new Disturbance.Burst(load(random, 0, bytes, new Batches(commands, 1000)), random.nextInt(20, 700));
+    }
+
+    /** Together with the light load, up to 80 % of the capacity. */
+    private static Disturbance absence(RandomGenerator random, Platform platform) {
+        int bytes = heavyBytes(random, platform);
+        Rhythm rhythm = new Poisson((int) (0.35 * platform.capacity(bytes)));
+        return new Disturbance.Absence(
+                new Load(0, Place.LEADER, Caller.PLAIN, bytes, rhythm), Draw.one(random, 10_000, 40_000, 110_000));
+    }
+
+    /** About half of the surges can be served within the request timeout. */
+    private static Disturbance surge(RandomGenerator random, Platform platform) {
+        int bytes = heavyBytes(random, platform);
         double capacity = platform.capacity(bytes);
         int millis = Draw.one(random, 3000, 6000, 12_000);
         Rhythm rhythm = switch (random.nextInt(4)) {

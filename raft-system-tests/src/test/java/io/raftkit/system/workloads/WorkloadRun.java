@@ -34,6 +34,11 @@ final class WorkloadRun {
     private static final Duration SESSION_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration DEADLINE = Duration.ofSeconds(10);
 
+    private static final long RENEWAL_NANOS = LOCK_TIMEOUT.toNanos() / 3;
+
+    /** A machine that returns after an absence must catch up in this time. That counts as a call. */
+    private static final long CATCH_UP_NANOS = SECONDS.toNanos(60);
+
     private final Workload workload;
     private final Testbed testbed;
 
@@ -42,7 +47,12 @@ final class WorkloadRun {
 
     private final Set<Session> lostLocks = new HashSet<>();
 
-    /** The light loads, and then the surge if there is one. */
+    private final List<Call> catchUps = new ArrayList<>();
+
+    /** When the first group's lock holders began to open their sessions, which they renew at fixed intervals. */
+    private final long locksOpenedAt;
+
+    /** The light loads, and then the load of the disturbance if there is one. */
     private final List<Source> sources = new ArrayList<>();
 
     /** The numbers of the calls without an answer. */
@@ -55,13 +65,14 @@ final class WorkloadRun {
         this.workload = workload;
         SplittableRandom random = new SplittableRandom(workload.seed());
         testbed = new Testbed(workload.platform(), random.split());
+        locksOpenedAt = testbed.now();
         lockHolders = IntStream.range(0, workload.platform().groups())
                 .mapToObj(group -> openSessions(group, LOCK_TIMEOUT))
                 .toList();
         workload.light().forEach(load -> sources.add(new Source(load, random.split())));
         List<Source> light = List.copyOf(sources);
-        if (workload.disturbance() instanceof Disturbance.Surge surge) {
-            sources.add(new Source(surge.load(), random.split()));
+        if (workload.disturbance() instanceof Disturbance.WithLoad added) {
+            sources.add(new Source(added.load(), random.split()));
         }
         if (testbed.now() > BEGIN_NANOS) {
             throw new AssertionError("the cluster has needed " + Duration.ofNanos(testbed.now()) + " to start");
@@ -73,8 +84,7 @@ final class WorkloadRun {
     }
 
     private List<Session> openSessions(int group, Duration timeout) {
-        List<CompletableFuture<Session>> sessions = IntStream.range(
-                        0, workload.platform().machines())
+        List<CompletableFuture<Session>> sessions = IntStream.range(0, workload.callingMachines())
                 .mapToObj(machine -> Session.open(testbed.replica(group, machine), timeout))
                 .toList();
         testbed.await("a session is not opened", () -> sessions.stream().allMatch(CompletableFuture::isDone));
@@ -90,13 +100,27 @@ final class WorkloadRun {
 
     /** Begins the disturbance, and runs until its cause has ended. */
     void disturb() {
-        long end = now() + MILLISECONDS.toNanos(workload.disturbance().millis());
-        if (workload.disturbance() instanceof Disturbance.Surge) {
-            sources.get(sources.size() - 1).begin(end);
-        } else {
-            testbed.disturb(workload.disturbance());
+        Disturbance disturbance = workload.disturbance();
+        if (disturbance instanceof Disturbance.Burst burst) {
+            long aligned = locksOpenedAt - MILLISECONDS.toNanos(burst.leadMillis());
+            testbed.runUntil(now() + Math.floorMod(aligned - now(), RENEWAL_NANOS));
         }
-        testbed.runUntil(end);
+        long end = now() + MILLISECONDS.toNanos(disturbance.millis());
+        Source added = sources.get(sources.size() - 1);
+        if (disturbance instanceof Disturbance.Absence) {
+            added.begin(Long.MAX_VALUE);
+            testbed.disturb(disturbance);
+            testbed.runUntil(end);
+            boolean isInTime = testbed.catchesUpBy(end + CATCH_UP_NANOS);
+            catchUps.add(new Call(end, now() - end, isInTime ? null : "not caught up in time"));
+            added.endNanos = now();
+        } else if (disturbance instanceof Disturbance.WithLoad) {
+            added.begin(end);
+            testbed.runUntil(end);
+        } else {
+            testbed.disturb(disturbance);
+            testbed.runUntil(end);
+        }
     }
 
     /**
@@ -125,6 +149,9 @@ final class WorkloadRun {
         var unused = testbed.runUntil(pending::isEmpty);
         Map<String, Outcome.Calls> loads = new LinkedHashMap<>();
         sources.forEach(source -> loads.put(source.load.toString(), new Outcome.Calls(List.copyOf(source.calls))));
+        if (!catchUps.isEmpty()) {
+            loads.put("the catch-up of the absent machine", new Outcome.Calls(List.copyOf(catchUps)));
+        }
         return new Outcome(loads, lostLocks.size());
     }
 
@@ -193,7 +220,7 @@ final class WorkloadRun {
             return switch (load.place()) {
                 case LEADER -> 0;
                 case FOLLOWER -> 1;
-                case EVERYWHERE -> random.nextInt(workload.platform().machines());
+                case EVERYWHERE -> random.nextInt(workload.callingMachines());
             };
         }
 
@@ -203,8 +230,7 @@ final class WorkloadRun {
             long begun = now();
             pending.add(number);
             calls.add(new Call(begun, 0, "no answer"));
-            int machine = (testbed.leader(load.group()) + position)
-                    % workload.platform().machines();
+            int machine = (testbed.leader(load.group()) + position) % workload.callingMachines();
             return proposeAt(machine).handle((result, failure) -> {
                 Call call = new Call(begun, now() - begun, failure == null ? null : describe(failure));
                 calls.set(index, call);
