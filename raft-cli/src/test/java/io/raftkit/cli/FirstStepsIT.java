@@ -9,6 +9,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -143,6 +144,39 @@ class FirstStepsIT {
     void anotherProgramMayRefuseTheMethodOrBodyFirst(int status) {
         statusOfUnknownPost = status;
         assertRuns("member add n4 localhost:6004", 1, address + " is not a RaftKit server");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"member add n4 localhost:6004", "member remove n4", "backup FILE"})
+    void changeIsNotSentAgainIfTheConnectionEndsBeforeTheAnswer(String command) {
+        List.of("/members", "/backup")
+                .forEach(path -> server.createContext(path, exchange -> {
+                    requests.add(exchange.getRequestMethod());
+                    exchange.close();
+                }));
+        assertRuns(command, 1, address + " sent no HTTP answer");
+        assertThat(requests).filteredOn(each -> !each.equals("/status")).hasSize(1);
+    }
+
+    @Test
+    void answerThatIsCutOffIsNoSuccess() {
+        server.createContext("/members", exchange -> {
+            exchange.sendResponseHeaders(200, 100);
+            exchange.getResponseBody().write('{');
+            exchange.getResponseBody().flush();
+            throw new IOException("the server stops");
+        });
+        assertRuns("member remove n4", 1, "the answer is incomplete");
+    }
+
+    @Test
+    void changeWithAWrongTokenNamesTheToken() throws IOException {
+        statusOfUnknownPost = 401;
+        Path token = Files.writeString(directory.resolve("token"), "wrong");
+        assertRuns("member readmit n3", 1, "it needs a token");
+        assertThat(Tool.run("member", "readmit", "n3", "--server", address, "--token-file", token)
+                        .output())
+                .contains("this token is wrong");
     }
 
     @Test

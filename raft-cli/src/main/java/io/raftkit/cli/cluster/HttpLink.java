@@ -6,20 +6,26 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
 import java.net.Proxy;
+import java.net.SocketTimeoutException;
 import java.net.URI;
-import java.net.http.HttpClient;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
+import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Opens HTTP or HTTPS connections. The scheme of {@code --server} is used for all servers. Connections are direct,
  * because the JVM's web proxy must not get tokens or data.
+ *
+ * <p>{@code HttpClient} is not used: it takes longer to start than most commands take to run, its thread delays the
+ * exit of the JVM by 0.3 s, and it has no timeout for reading a body.
  */
 final class HttpLink {
     private static final Pattern SERVER =
@@ -37,7 +43,7 @@ final class HttpLink {
     private final boolean isSecure;
     private final boolean isNetworkTrusted;
     private final @Nullable HttpsTrust trust;
-    private final HttpClient client;
+    private final @Nullable SSLSocketFactory sockets;
 
     /**
      * Reads the options.
@@ -56,11 +62,7 @@ final class HttpLink {
             throw new IOException("--tls-trust needs --server https://" + first + ", or --client");
         }
         trust = authorities == null ? null : HttpsTrust.of(authorities);
-        HttpClient.Builder builder = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .proxy(HttpClient.Builder.NO_PROXY)
-                .connectTimeout(HttpAccess.LIMIT);
-        client = (trust == null ? builder : builder.sslContext(trust.context())).build();
+        sockets = trust == null ? null : trust.context().getSocketFactory();
         if (isUrl && url.group("id") != null) {
             try {
                 expect(NodeId.of(url.group("id")), first);
@@ -73,10 +75,6 @@ final class HttpLink {
     /** The address that {@code --server} names. */
     String first() {
         return first;
-    }
-
-    HttpClient client() {
-        return client;
     }
 
     /**
@@ -110,33 +108,47 @@ final class HttpLink {
     /**
      * Checks that a token may be sent to this address.
      *
-     * @throws ConnectException if its host name is unknown
+     * @throws UnknownHostException if its host name is unknown
      */
     void requirePrivate(URI uri) throws IOException {
         if (isSecure || isNetworkTrusted) {
             return;
         }
-        InetAddress host = new InetSocketAddress(uri.getHost(), 0).getAddress();
-        if (host == null) {
-            throw new ConnectException("unknown host " + uri.getHost());
-        }
-        if (!host.isLoopbackAddress()) {
+        if (!InetAddress.getByName(uri.getHost()).isLoopbackAddress()) {
             throw new IOException("the token is not sent to " + uri.getAuthority() + " without TLS, because that is"
                     + " not a loopback address: use --server https://HOST:PORT, or --plain-text if every host of the"
                     + " network is trusted");
         }
     }
 
-    HttpURLConnection open(URI uri) throws IOException {
-        HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
-        if (connection instanceof HttpsURLConnection secure) {
-            secure.setSSLSocketFactory(client.sslContext().getSocketFactory());
+    /** Prepares a connection for one request. The limit applies to connecting, and to each read. */
+    HttpURLConnection open(URI uri, Duration limit) throws IOException {
+        HttpURLConnection connection =
+                (HttpURLConnection) URI.create(uri.toASCIIString()).toURL().openConnection(Proxy.NO_PROXY);
+        if (sockets != null && connection instanceof HttpsURLConnection secure) {
+            secure.setSSLSocketFactory(sockets);
         }
+        connection.setInstanceFollowRedirects(false);
+        connection.setConnectTimeout((int) limit.toMillis());
+        connection.setReadTimeout((int) limit.toMillis());
+        // A change would fail on a kept connection that the server has closed meanwhile.
+        connection.setRequestProperty("Connection", "close");
         return connection;
     }
 
-    /** Explains why a server has sent no answer. */
+    /** Explains why a server has sent no answer. The cause is a {@link ConnectException} if it was not reached. */
     IOException failure(String server, IOException cause) {
+        if (cause instanceof SocketTimeoutException) {
+            return new IOException("the request to " + server + " has timed out", cause);
+        }
+        if (cause instanceof ConnectException
+                || cause instanceof NoRouteToHostException
+                || cause instanceof UnknownHostException) {
+            return new IOException(
+                    "no server answers at " + server
+                            + ": name another one with --server, or client ports with --client",
+                    new ConnectException(cause instanceof UnknownHostException ? "unknown host" : cause.getMessage()));
+        }
         for (Throwable each = cause; each != null; each = each.getCause()) {
             if (each instanceof CertificateException) {
                 String remedy = trust == null
