@@ -24,16 +24,18 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * The addresses at which the members serve clients. They are not in the log, because they can change with each start
  * and no decision depends on them. Each member repeats its own to the others; one without an address sends nothing.
  *
- * <p>In a quiet (idle) group, a member sends its address once a minute, and in reply to another member's address.
+ * <p>A replica on a host sends its address only once a minute, and in reply to another member's address, because a host
+ * may have thousands of replicas.
  */
 @NodeScope
 public final class ClientAddresses {
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
     private static final int CHECKS_PER_REPEAT = 10;
+    private static final Duration REPEAT = CHECK_INTERVAL.multipliedBy(CHECKS_PER_REPEAT);
 
-    private static final Duration QUIET_REPEAT = Duration.ofMinutes(1);
+    private static final Duration HOST_REPEAT = Duration.ofMinutes(1);
 
-    /** How many times a new address is resent even in a quiet group, because messages may be lost. */
+    /** How many times a new address is resent even on a host, because messages may be lost. */
     private static final int REPEATS_OF_NEWS = 3;
 
     private final NodeId self;
@@ -41,6 +43,7 @@ public final class ClientAddresses {
     private final Lifecycle lifecycle;
     private final EventLoop raft;
     private final QuietTime quiet;
+    private final boolean isOnHost;
     private final Map<NodeId, Endpoint> known = new ConcurrentHashMap<>();
     private final AtomicBoolean isStarted = new AtomicBoolean();
 
@@ -55,7 +58,7 @@ public final class ClientAddresses {
     private volatile boolean isPaused;
 
     /**
-     * Whether an address was received or set while the periodic check was paused, so that {@link #answer} is queued.
+     * Whether an address was received or set while the repetitions were paused, so that {@link #answer} is queued.
      */
     private final AtomicBoolean isAsked = new AtomicBoolean();
 
@@ -66,6 +69,7 @@ public final class ClientAddresses {
         this.lifecycle = lifecycle;
         this.raft = loops.raft();
         this.quiet = quiet;
+        this.isOnHost = settings.limits().isShared();
     }
 
     /** Sets the address of this node. From any thread. */
@@ -113,16 +117,16 @@ public final class ClientAddresses {
         boolean maySend = !peers.cluster().equals(ClusterId.NONE);
         List<NodeId> members = maySend ? peers.members() : List.of();
         boolean isNew = hasNews.getAndSet(false) || !members.equals(told);
-        if (isNew || (isPaused ? hasPassed(QUIET_REPEAT) : ++checks % CHECKS_PER_REPEAT == 0)) {
+        if (isNew || (isPaused ? hasPassed(HOST_REPEAT) : ++checks % CHECKS_PER_REPEAT == 0)) {
             told = members;
             repeats = isNew ? 0 : Math.min(repeats + 1, REPEATS_OF_NEWS);
             send();
         }
-        isPaused = quiet.isQuiet() && repeats == REPEATS_OF_NEWS;
-        if (isPaused) {
+        isPaused = isOnHost && repeats == REPEATS_OF_NEWS;
+        if (isPaused && quiet.isQuiet()) {
             quiet.pause(this::check);
         } else {
-            raft.schedule(CHECK_INTERVAL.toNanos(), this::check);
+            raft.schedule((isPaused ? REPEAT : CHECK_INTERVAL).toNanos(), this::check);
         }
     }
 
@@ -131,7 +135,7 @@ public final class ClientAddresses {
         isAsked.set(false);
         if (isPaused && hasNews.get()) {
             quiet.runPaused();
-        } else if (isPaused && hasPassed(CHECK_INTERVAL.multipliedBy(CHECKS_PER_REPEAT))) {
+        } else if (isPaused && hasPassed(REPEAT)) {
             send();
         }
     }
