@@ -1,18 +1,17 @@
 package io.raftkit.consensus;
 
 import io.raftkit.model.NodeId;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The leader's side of {@link Quiescence}. The leader sends {@link QuietMessage.Mark} instead of heartbeats while the
- * group is idle, and is quiet once all reachable followers have acknowledged the mark. A member that is down does not
- * keep the group awake.
+ * The leader's side of {@link Quiescence}. The leader pauses its heartbeats while its followers have all entries. It
+ * sends {@link QuietMessage.Mark} instead of heartbeats while the group is idle, and is quiet once all reachable
+ * followers have acknowledged the mark. A member that is down does not keep the group awake.
  */
 final class LeaderQuiescence {
-    /** Heartbeat intervals without a new entry before the first {@link QuietMessage.Mark}. */
-    private static final int IDLE_HEARTBEATS = 3;
-
     private static final long NO_ROUND = -1;
 
     private final Server server;
@@ -31,8 +30,15 @@ final class LeaderQuiescence {
      */
     private long round = NO_ROUND;
 
-    private long appendedAt;
+    /** When the leader last appended an entry, or a read ended its marks. Later reads may be probes of the members. */
+    private long activeAt;
+
     private boolean isQuiet;
+
+    /** Whether a follower may be waiting for a heartbeat, so that the next one must not be omitted. */
+    private boolean owesHeartbeat;
+
+    private long pausedUntil = Long.MIN_VALUE;
 
     LeaderQuiescence(Server server, Followers followers, ReadRounds reads) {
         this.server = server;
@@ -50,24 +56,77 @@ final class LeaderQuiescence {
     }
 
     void appended() {
-        appendedAt = server.now();
+        activeAt = server.now();
+    }
+
+    /** Records that reads have arrived. Call it before {@link #wake}. */
+    void read() {
+        if (round != NO_ROUND) {
+            activeAt = server.now();
+        }
     }
 
     /**
-     * Whether the leader may send a {@link QuietMessage.Mark}: no entry is recent, no entry or read is pending, a
-     * majority is reachable, and each reachable follower is up to date and runs on a host that sends heartbeats.
+     * Whether the leader may pause or mark: no entry or read is pending, a majority is reachable, and each reachable
+     * follower is up to date and runs on a host that sends heartbeats.
      */
-    boolean mayMark() {
-        long idleTime = IDLE_HEARTBEATS * server.config.heartbeatInterval().toNanos();
+    boolean isSettled() {
         return server.quiescence.isIdle()
-                && server.now() - appendedAt >= idleTime
                 && reads.isEmpty()
                 && server.quorum().holds(followers::isReachable)
-                && followers.reachablePeers().stream().allMatch(this::mayMark);
+                && followers.reachablePeers().stream().allMatch(this::isSettled);
     }
 
-    private boolean mayMark(NodeId follower) {
+    private boolean isSettled(NodeId follower) {
         return followers.matchIndex(follower) == server.log.lastIndex() && server.quiescence.isBeating(follower);
+    }
+
+    /** Whether the group has been inactive for long enough to become quiet. */
+    boolean isMarkDue() {
+        long interval = server.config.heartbeatInterval().toNanos();
+        return server.now() - activeAt >= Quiescence.HEARTBEATS_PER_PAUSE * interval;
+    }
+
+    /**
+     * Omits the heartbeat that is due for the reachable followers, if the leader has recently sent each of them its
+     * commit index, and heard from each. Requires {@link #isSettled}.
+     *
+     * @return whether a pause has begun, which lasts until {@link #pausedUntil}
+     */
+    boolean pause() {
+        List<NodeId> reachable = followers.reachablePeers();
+        long since = server.now();
+        for (NodeId id : reachable) {
+            Progress follower = Objects.requireNonNull(followers.get(id));
+            if (follower.state() != Progress.State.REPLICATE || follower.announcedCommit < server.commitIndex()) {
+                return false;
+            }
+            since = Math.min(since, Math.min(follower.lastSentAt, follower.lastContact()));
+        }
+        long end = since + server.quiescence.longestPause();
+        if (owesHeartbeat || end <= server.now()) {
+            return false;
+        }
+        pausedUntil = end;
+        reachable.forEach(id -> Objects.requireNonNull(followers.get(id)).pausedUntil = end);
+        followers.heartbeatExcept(reachable);
+        return true;
+    }
+
+    long pausedUntil() {
+        return pausedUntil;
+    }
+
+    /** Keeps the next heartbeat from being omitted. Returns whether that ends a pause, so that it is due at once. */
+    boolean demandHeartbeat() {
+        boolean wasPaused = server.now() < pausedUntil;
+        owesHeartbeat = true;
+        pausedUntil = Long.MIN_VALUE;
+        return wasPaused;
+    }
+
+    void sentHeartbeats() {
+        owesHeartbeat = false;
     }
 
     /**
@@ -85,6 +144,7 @@ final class LeaderQuiescence {
         Message mark = new QuietMessage.Mark(server.currentTerm(), round, server.log.last());
         awaited.forEach(id -> server.outbox.send(id, mark));
         followers.heartbeatExcept(awaited);
+        sentHeartbeats();
     }
 
     /**
@@ -123,7 +183,11 @@ final class LeaderQuiescence {
             round = NO_ROUND;
             isQuiet = false;
             awaited.clear();
-            followers.forEachPeer((id, follower) -> follower.wake(followers.lastContact(id)));
+            followers.forEachPeer((id, follower) -> {
+                if (follower.isQuiet) {
+                    follower.wake(followers.lastContact(id));
+                }
+            });
         }
     }
 

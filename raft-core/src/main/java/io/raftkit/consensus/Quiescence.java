@@ -6,16 +6,18 @@ import io.raftkit.model.NodeId;
 /**
  * The rules of quiet groups that leader and followers share (ADR 0047). An idle group on a host is quiet once it has
  * stopped its own heartbeats, and relies on the heartbeats between hosts (beats). The leader starts this with a special
- * heartbeat, the mark, and repeats the mark at long intervals.
+ * heartbeat, the mark, and repeats the mark at long intervals. Before that, a leader whose followers have all entries
+ * omits a few heartbeats (a pause), so that a group with a few requests per second sends none, and yet stays awake.
  *
  * <pre>
- *   leader     entry . heartbeat . heartbeat . mark . . . . . . . . . . . . mark . . . . entry . heartbeat
- *   follower   ack     ack         ack         quiet                        quiet        wakes   ack
- *   hosts      beat  . beat      . beat      . beat . beat . beat . beat  . beat . beat . beat . beat
+ *   leader     entry, commit . pause . entry, commit . . pause . . mark . . . . . . . mark . . entry
+ *   follower   ack    ack              ack    ack                  quiet              quiet    wakes
+ *   hosts      beat . beat . beat . beat . beat . beat . beat . beat . beat . beat . beat . beat . beat
  * </pre>
  *
- * <p>Between quiet replicas, a heartbeat of the host counts as contact. Contact only delays elections and step-downs.
- * It never commits an entry, confirms a read or extends a lease, so a wrong beat cannot affect safety.
+ * <p>Between quiet replicas, and for a leader in a pause, a heartbeat of the host counts as contact. Contact only delays
+ * elections and step-downs. It never commits an entry, confirms a read or extends a lease, so a wrong beat cannot affect
+ * safety.
  */
 final class Quiescence {
     /**
@@ -25,6 +27,9 @@ final class Quiescence {
 
     /** Election timeouts for which a quiet follower waits for the next {@link QuietMessage.Mark}. */
     private static final int TIMEOUTS_UNTIL_OVERDUE = TIMEOUTS_PER_MARK + 2;
+
+    /** The length of a pause in heartbeat intervals. Also the time without a new entry before the first mark. */
+    static final int HEARTBEATS_PER_PAUSE = 4;
 
     private final Server server;
     private final HostHeartbeats beats;
@@ -86,6 +91,27 @@ final class Quiescence {
     /** Whether the peer's host has sent a heartbeat within the last election timeout. */
     boolean isBeating(NodeId peer) {
         return beats.silence(peer, server.now()) < server.electionTimeout();
+    }
+
+    /** See {@link HostHeartbeats#roundTrip}. */
+    long roundTrip(NodeId peer) {
+        return beats.roundTrip(peer);
+    }
+
+    /** The longest time for which a leader omits heartbeats to an awake follower, in nanoseconds. */
+    long longestPause() {
+        return Math.min(HEARTBEATS_PER_PAUSE * server.heartbeatInterval(), server.electionTimeout() / 2);
+    }
+
+    /**
+     * The election deadline of a follower that hears from {@code leader} now. If that leader may pause, the earliest
+     * deadline is later by a pause, so that the follower tolerates the same delays as with regular heartbeats. The
+     * latest deadline is still two election timeouts away.
+     */
+    long electionDeadline(NodeId leader) {
+        long pause = isPossible() && isBeating(leader) ? longestPause() : 0;
+        long timeout = server.electionTimeout();
+        return server.now() + timeout + pause + server.random.nextLong(timeout - pause);
     }
 
     /** The later of {@code time} and the last heartbeat that the peer's host has sent while it started its replicas. */

@@ -24,7 +24,9 @@ import io.raftkit.consensus.QuietMessage.Wake;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.RaftConfig;
 import io.raftkit.model.ServerRole;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -43,11 +45,17 @@ class QuietTest {
     private final List<NodeId> loneNodes = new ArrayList<>();
     private boolean isDiskHung;
     private int factor = 1;
+    private long roundTrip;
 
     private final HostHeartbeats beats = new HostHeartbeats() {
         @Override
         public long silence(NodeId peer, long now) {
             return loneNodes.contains(peer) ? Long.MAX_VALUE : now - lastBeats.getOrDefault(peer, now);
+        }
+
+        @Override
+        public long roundTrip(NodeId peer) {
+            return roundTrip;
         }
 
         @Override
@@ -109,6 +117,134 @@ class QuietTest {
                 .containsExactly(send(N2, new Acknowledgement(1, 7, incarnation("n1"), Levels.NONE)));
         assertThat(follower.isQuiet()).isTrue();
         return follower;
+    }
+
+    /** A leader that has committed an entry 100 ms ago, and has just omitted its first heartbeat. */
+    private TestCore pausedLeader() {
+        TestCore leader = hosted(MEMBERS).start().leads();
+        assertThat(leader.timesOut()).isEmpty();
+        assertThat(leader.millisUntilDeadline()).isEqualTo(300);
+        assertThat(leader.isQuiet()).isFalse();
+        return leader;
+    }
+
+    private static List<NodeId> receiversOfHeartbeats(List<Effect> effects) {
+        return only(Effect.Replicate.class, effects).stream()
+                .map(Effect.Replicate::to)
+                .toList();
+    }
+
+    @Test
+    void aLeaderWithAnEntryEvery300MillisecondsSendsNeitherHeartbeatsNorMarks() {
+        TestCore leader = pausedLeader().after(200);
+        for (int i = 0; i < 10; i++) {
+            leader.proposes("x");
+            leader.commitsWith(N2, N3);
+            assertThat(leader.timesOut()).isEmpty();
+            assertThat(leader.millisUntilDeadline()).isEqualTo(300);
+            leader.after(200);
+        }
+        assertThat(messages(leader.timesOut())).hasSize(2).hasOnlyElementsOfType(Mark.class);
+    }
+
+    @Test
+    void aLeaderDoesNotPauseWithALeaseALaggingFollowerOrAHostThatDoesNotBeat() {
+        assertThat(receiversOfHeartbeats(
+                        hosted(MEMBERS.withLeaseMillis(500)).start().leads().timesOut()))
+                .containsExactly(N2, N3);
+
+        TestCore ahead = hosted(MEMBERS).start().leads();
+        ahead.proposes("x");
+        ahead.commitsWith(N2);
+        assertThat(receiversOfHeartbeats(ahead.timesOut())).containsExactly(N2, N3);
+
+        loneNodes.add(N3);
+        assertThat(receiversOfHeartbeats(hosted(MEMBERS).start().leads().timesOut()))
+                .containsExactly(N2, N3);
+    }
+
+    @Test
+    void aPauseLastsAtMostHalfAnElectionTimeout() {
+        TestCore leader = hosted(MEMBERS)
+                .config(RaftConfig.builder().electionTimeout(Duration.ofMillis(300)))
+                .start()
+                .leads();
+        assertThat(leader.timesOut()).isEmpty();
+        assertThat(leader.millisUntilDeadline()).isEqualTo(50);
+        assertThat(receiversOfHeartbeats(leader.timesOut())).containsExactly(N2, N3);
+    }
+
+    @Test
+    void aFollowerThatMayMissTheLeaderEndsAPauseAtOnce() {
+        for (Input input : List.of(
+                new Input.Disconnected(N2),
+                new Input.HostChanged(N2),
+                new Input.Congested(N2),
+                new Input.Receive(N2, new Wake()),
+                new Input.Receive(N2, requestPreVote(3, "2@2")))) {
+            TestCore leader = pausedLeader();
+            assertThat(receiversOfHeartbeats(leader.steps(input)))
+                    .as("%s", input)
+                    .contains(N2, N3);
+            assertThat(leader.millisUntilDeadline()).isEqualTo(100);
+        }
+    }
+
+    @Test
+    void aMemberThatIsDownGetsHeartbeatsDuringAPause() {
+        TestCore leader = hosted(MEMBERS).start().leads();
+        leader.steps(new Input.Disconnected(N3));
+        assertThat(receiversOfHeartbeats(leader.timesOut())).containsExactly(N2, N3);
+        leader.acknowledgesEverything(N2);
+        assertThat(receiversOfHeartbeats(leader.timesOut())).containsExactly(N3);
+    }
+
+    @Test
+    void beatsKeepTheQuorumOfALeaderOnlyUntilTheEndOfItsPause() {
+        TestCore leader = pausedLeader();
+        long endOfPause = leader.now() + 300_000_000L;
+        for (int i = 0; i < 30 && leader.status().isLeader(); i++) {
+            leader.timesOut();
+        }
+        assertThat(leader.now() - endOfPause).isEqualTo(1_000_000_000L);
+    }
+
+    @Test
+    void aReadThatWakesALeaderPostponesTheNextMarkButFurtherReadsDoNot() {
+        TestCore leader = quietLeader();
+        long woken = leader.now();
+        List<Effect> effects = List.of();
+        for (int i = 0; i < 10 && messages(effects).isEmpty(); i++) {
+            leader.reads(request("n1", "a"));
+            leader.others().forEach(id -> leader.receives(id, Given.acceptedInRound(2, leader.latestRound(), "2@2")));
+            effects = leader.timesOut();
+        }
+        assertThat(messages(effects)).hasSize(2).hasOnlyElementsOfType(Mark.class);
+        assertThat(leader.now() - woken).isBetween(400_000_000L, 800_000_000L);
+    }
+
+    @Test
+    void aReadAsksAllFollowersAtOnceIfNoneCanAnswerBeforeTheRoundIsOverdue() {
+        roundTrip = ReadRounds.ASK_ALL_AFTER_NANOS;
+        assertThat(receiversOfHeartbeats(pausedLeader().reads(request("n1", "a"))))
+                .hasSize(1);
+
+        roundTrip++;
+        TestCore leader = pausedLeader();
+        assertThat(receiversOfHeartbeats(leader.reads(request("n1", "a")))).containsExactly(N2, N3);
+        assertThat(leader.millisUntilDeadline()).isEqualTo(300);
+    }
+
+    @Test
+    void aFollowerAllowsForAPauseWithinItsUsualTwoElectionTimeouts() {
+        assertThat(follower().millisUntilDeadline()).isEqualTo(1_400);
+
+        TestCore latest = hosted(MEMBERS).randomValue(2 * 599_999_999L).start();
+        latest.receives(N2, heartbeat(1, "1@1", 1));
+        assertThat(latest.millisUntilDeadline()).isEqualTo(1_999);
+
+        loneNodes.add(N2);
+        assertThat(follower().millisUntilDeadline()).isEqualTo(1_000);
     }
 
     @Test
@@ -332,6 +468,7 @@ class QuietTest {
     void anOverloadedLeaderSendsFewerHeartbeatsUnlessAFollowerIsALoneNode() {
         TestCore leader = hosted(MEMBERS).start().leads();
         factor = 5;
+        leader.steps(new Input.HostChanged(N2));
         leader.timesOut();
         assertThat(leader.millisUntilDeadline()).isEqualTo(500);
 

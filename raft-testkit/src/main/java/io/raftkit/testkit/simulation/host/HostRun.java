@@ -17,14 +17,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of hosts, in four phases:
+ * One run of hosts, in five phases:
  *
  * <ol>
  *   <li>Clients write and read while faults occur, with periods without faults in between.
  *   <li>Faults and clients stop. Each group must elect a leader, and all operations must end.
  *   <li>Several times, the groups become idle, and a host or a node is lost. Its groups must elect leaders.
- *   <li>Each group must serve a write and a read, and disk usage must be bounded. After all hosts have lost power, each
- *       group must serve both again.
+ *   <li>Each group must serve a write and a read. Right afterwards, while the leaders pause their heartbeats, a host or
+ *       a node is lost once more.
+ *   <li>Disk usage must be bounded. After all hosts have lost power, each group must serve a write and a read again.
  * </ol>
  */
 public final class HostRun {
@@ -80,9 +81,12 @@ public final class HostRun {
         deployment.run(Math.max(0, drainedAt - deployment.time().now()));
         for (int round = 0; round < QUIET_ROUNDS; round++) {
             deployment.run(random.nextLong(2, 8) * deployment.timeout());
-            loseOneOfQuietGroups();
+            loseOneLeader();
             recover();
         }
+        serve();
+        loseOneLeader();
+        recover();
         serve();
         requireBoundedDisks();
         deployment.perform(() -> deployment.hosts().forEach(SimulatedHost::crash));
@@ -178,7 +182,7 @@ public final class HostRun {
         return backlog;
     }
 
-    private void loseOneOfQuietGroups() {
+    private void loseOneLeader() {
         SimulatedGroup group =
                 deployment.groups().get(random.nextInt(deployment.groups().size()));
         require(HostRun::lagging);
