@@ -30,10 +30,17 @@ enum ChunkCodec {
             try {
                 ZstdChunks.load();
             } catch (LinkageError e) {
+                if (e.getCause() instanceof ClassNotFoundException) {
+                    throw new IllegalStateException(
+                            "the zstd library is missing: add com.github.luben:zstd-jni to the application's"
+                                    + " dependencies; " + Library.ZSTD.versions()
+                                    + Library.flagFor("com.github.luben.zstd_jni"),
+                            e);
+                }
                 throw new IllegalStateException(
-                        "the zstd library is missing or does not work here: add com.github.luben:zstd-jni to the"
-                                + " application's dependencies; " + Library.ZSTD.versions()
-                                + Library.flagFor("com.github.luben.zstd_jni"),
+                        "zstd-jni cannot load its native library (" + e + "). It unpacks the library to java.io.tmpdir,"
+                                + " which is " + System.getProperty("java.io.tmpdir") + ": set that property to a"
+                                + " writable directory whose files may be executed; " + Library.ZSTD.versions(),
                         e);
             }
         }
@@ -65,7 +72,7 @@ enum ChunkCodec {
      * Returns a codec by its number.
      *
      * @throws IllegalArgumentException if this version does not know it
-     * @throws IllegalStateException if its library is missing
+     * @throws IllegalStateException if its library is missing or does not work
      */
     static ChunkCodec of(byte number) {
         ChunkCodec found = Arrays.stream(values())
@@ -79,7 +86,7 @@ enum ChunkCodec {
     /**
      * Checks that the codec can be used.
      *
-     * @throws IllegalStateException if its library is missing; the message names it
+     * @throws IllegalStateException if its library is missing or does not work; the message has the remedy
      */
     void require() {}
 
