@@ -26,7 +26,7 @@ final class ThreadLoop implements LendingLoop, Runnable {
     /** The most tasks that run in a row before the timers that are due get to run. */
     private static final int TASKS_BETWEEN_TIMERS = 256;
 
-    /** How often {@link #runLast} asks whether its task can still end. */
+    /** How often a wait for the thread checks whether the thread can still end. */
     private static final long STUCK_CHECK_NANOS = 20_000_000;
 
     /** A task with its time. Those for the same time run in the order in which they were scheduled. */
@@ -295,26 +295,29 @@ final class ThreadLoop implements LendingLoop, Runnable {
 
     /**
      * Waits for the thread to end, until {@link System#nanoTime} is {@code deadline}; not at all if a task of this loop
-     * calls it. If the thread is {@linkplain #keepThread kept}, waits only for the loop to end.
+     * calls it, or has called {@code System.exit}. If the thread is {@linkplain #keepThread kept}, waits only for the
+     * loop to end.
      *
      * @return whether the caller was interrupted meanwhile
      */
     boolean awaitEnd(long deadline) {
         boolean isInterrupted = false;
         long left = deadline - System.nanoTime();
-        while (isBusyElsewhere() && left > 0) {
+        boolean isExiting = false;
+        while (isBusyElsewhere() && left > 0 && !isExiting) {
             try {
                 if (lastTask.isDone()) {
-                    TimeUnit.NANOSECONDS.timedJoin(thread, left);
+                    TimeUnit.NANOSECONDS.timedJoin(thread, Math.min(left, STUCK_CHECK_NANOS));
                 } else {
-                    boolean unused = ended.await(left, TimeUnit.NANOSECONDS);
+                    boolean unused = ended.await(Math.min(left, STUCK_CHECK_NANOS), TimeUnit.NANOSECONDS);
                 }
             } catch (InterruptedException e) {
                 isInterrupted = true;
             }
             left = deadline - System.nanoTime();
+            isExiting = isBusyElsewhere() && ThreadStack.isExiting(thread);
         }
-        if (isBusyElsewhere()) {
+        if (isBusyElsewhere() && !isExiting) {
             LOG.warn(
                     "thread {} has not stopped in time; the stack trace shows what it is running",
                     thread.getName(),

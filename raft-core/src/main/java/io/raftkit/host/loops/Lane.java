@@ -23,6 +23,9 @@ final class Lane implements GroupLoop {
 
     private static final Log LOG = Log.of(Lane.class);
 
+    /** How often {@link #close} checks whether the running task has called {@code System.exit}. */
+    private static final long EXIT_CHECK_NANOS = 20_000_000;
+
     /**
      * A lane gives its thread back to the pool after this many tasks, or after the first task that ends at least
      * {@link #TURN_NANOS} after the lane got the thread.
@@ -174,7 +177,7 @@ final class Lane implements GroupLoop {
         return Thread.currentThread().equals(thread);
     }
 
-    /** Closes the lane. Queued tasks still run, unless {@code mostNanos} elapses first. */
+    /** Closes the lane. Queued tasks still run, unless {@code mostNanos} elapses first, or a task ends the process. */
     @Override
     public boolean close(long mostNanos) {
         isClosed = true;
@@ -197,9 +200,13 @@ final class Lane implements GroupLoop {
                 break;
             }
             try {
-                TimeUnit.NANOSECONDS.timedWait(this, left);
+                TimeUnit.NANOSECONDS.timedWait(this, Math.min(left, EXIT_CHECK_NANOS));
             } catch (InterruptedException e) {
                 isInterrupted = true;
+            }
+            Thread running = thread;
+            if (running != null && ThreadStack.isExiting(running)) {
+                break;
             }
         }
         return isInterrupted;
