@@ -2,6 +2,7 @@ package io.raftkit.runtime;
 
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
+import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.Levels;
 import io.raftkit.model.LogId;
@@ -50,6 +51,10 @@ public final class NodeMonitor {
 
     public NodeId id() {
         return settings.self();
+    }
+
+    public GroupId group() {
+        return settings.group();
     }
 
     /** See {@code RaftNode.status}. */
@@ -177,11 +182,28 @@ public final class NodeMonitor {
 
     /** See {@code RaftNode.observe}. */
     public void observe(NodeObserver observer) {
-        measurements.observe(observer);
+        if (measurements.observe(observer)) {
+            introduce(observer);
+        }
+    }
+
+    /** See {@code RaftNode.addObserver}. */
+    public void addObserver(NodeObserver observer) {
+        if (measurements.add(observer)) {
+            introduce(observer);
+        }
+    }
+
+    /** See {@code RaftNode.removeObserver}. */
+    public void removeObserver(NodeObserver observer) {
+        measurements.remove(observer);
+    }
+
+    private void introduce(NodeObserver observer) {
         NodeComponent started = node.get();
         if (started != null) {
             // On the raft loop, so that the observer sees all changes of role and configuration, in order.
-            started.loops().raft().execute(() -> measurements.reportPresent(started.status()));
+            started.loops().raft().execute(() -> measurements.reportPresent(started.status(), observer::equals));
         }
     }
 

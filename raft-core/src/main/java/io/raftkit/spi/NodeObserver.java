@@ -7,7 +7,7 @@ import io.raftkit.model.Snapshot;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives measurements of a node, for metrics. See {@code RaftNode.observe}.
+ * Receives measurements of a node, for metrics. See {@code RaftNode.addObserver}.
  *
  * <p>Called on the node's own threads, several times for each command: a method must return at once and never block.
  * Exceptions are logged and ignored. {@link NodeListener} is for code that may block.

@@ -3,6 +3,7 @@ package io.raftkit.metrics;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Snapshot;
+import io.raftkit.spi.NodeObserver;
 import java.util.concurrent.TimeUnit;
 import jdk.jfr.Category;
 import jdk.jfr.DataAmount;
@@ -13,8 +14,11 @@ import jdk.jfr.StackTrace;
 import jdk.jfr.Timespan;
 import org.jspecify.annotations.Nullable;
 
-/** Writes events of a node for the JDK Flight Recorder. They cost next to nothing while it does not record. */
-final class FlightRecorder {
+/**
+ * Writes events of a node for the JDK Flight Recorder. They cost next to nothing while it does not record. The
+ * recorders of one node are equal, so a node with several sets of metrics writes each event once.
+ */
+final class FlightRecorder implements NodeObserver {
     private static final long SLOW_SYNC_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** A runtime made with jlink may lack the module. The event classes cannot be loaded then. */
@@ -104,7 +108,8 @@ final class FlightRecorder {
     }
 
     /** Records an election event, which lasts from the loss of a leader until the next leader is known. */
-    void roleChanged(NodeStatus status) {
+    @Override
+    public void roleChanged(NodeStatus status) {
         if (IS_AVAILABLE && election == null && (status.leader() == null || status.term() > term)) {
             election = new Election();
             election.begin();
@@ -120,7 +125,8 @@ final class FlightRecorder {
         term = status.term();
     }
 
-    void synced(long nanos) {
+    @Override
+    public void synced(long nanos) {
         if (IS_AVAILABLE && nanos >= SLOW_SYNC_NANOS) {
             SlowSync event = new SlowSync();
             event.node = node;
@@ -129,7 +135,8 @@ final class FlightRecorder {
         }
     }
 
-    void heldUp(String by) {
+    @Override
+    public void heldUp(String by) {
         if (!IS_AVAILABLE) {
             return;
         }
@@ -140,7 +147,17 @@ final class FlightRecorder {
         event.commit();
     }
 
-    void snapshot(String what, Snapshot snapshot) {
+    @Override
+    public void snapshotTaken(Snapshot snapshot) {
+        snapshot("taken", snapshot);
+    }
+
+    @Override
+    public void snapshotInstalled(Snapshot snapshot) {
+        snapshot("installed", snapshot);
+    }
+
+    private void snapshot(String what, Snapshot snapshot) {
         if (!IS_AVAILABLE) {
             return;
         }
@@ -151,5 +168,15 @@ final class FlightRecorder {
         event.index = snapshot.index();
         event.bytes = snapshot.sizeBytes();
         event.commit();
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof FlightRecorder recorder && recorder.node.equals(node);
+    }
+
+    @Override
+    public int hashCode() {
+        return node.hashCode();
     }
 }

@@ -16,9 +16,6 @@ final class GroupObserver implements NodeObserver {
     private final MeterObserver sums;
     private final FlightRecorder flightRecorder;
 
-    /** Records the meters of {@link HostMetrics#group} while they are bound to a registry; otherwise {@code NONE}. */
-    private volatile NodeObserver own = NONE;
-
     /** Guarded by this object. */
     private @Nullable NodeId leader;
 
@@ -33,37 +30,34 @@ final class GroupObserver implements NodeObserver {
         return node;
     }
 
-    void alsoReportTo(NodeObserver observer) {
-        own = observer;
-        if (!observer.equals(NONE)) {
-            // Registering again makes the node report its current role and configuration, which the new observer needs.
-            node.observe(this);
-        }
+    void start() {
+        node.addObserver(this);
+        node.addObserver(flightRecorder);
+    }
+
+    void stop() {
+        node.removeObserver(this);
+        node.removeObserver(flightRecorder);
     }
 
     @Override
     public void passed(Stage stage, NodeId server, long nanos) {
         sums.passed(stage, server, nanos);
-        own.passed(stage, server, nanos);
     }
 
     @Override
     public void answered(Request request, long nanos, @Nullable Throwable failure) {
         sums.answered(request, nanos, failure);
-        own.answered(request, nanos, failure);
     }
 
     @Override
     public void appended(int entries, long bytes) {
         sums.appended(entries, bytes);
-        own.appended(entries, bytes);
     }
 
     @Override
     public void synced(long nanos) {
         sums.synced(nanos);
-        own.synced(nanos);
-        flightRecorder.synced(nanos);
     }
 
     @Override
@@ -72,34 +66,25 @@ final class GroupObserver implements NodeObserver {
             host.leaderChanged(leader == null);
             leader = status.leader();
         }
-        own.roleChanged(status);
-        flightRecorder.roleChanged(status);
     }
 
     @Override
     public void configurationChanged(Configuration configuration) {
         host.configured(this, configuration);
-        own.configurationChanged(configuration);
     }
 
     @Override
     public void snapshotTaken(Snapshot snapshot) {
         sums.snapshotTaken(snapshot);
-        own.snapshotTaken(snapshot);
-        flightRecorder.snapshot("taken", snapshot);
     }
 
     @Override
     public void snapshotInstalled(Snapshot snapshot) {
         sums.snapshotInstalled(snapshot);
-        own.snapshotInstalled(snapshot);
-        flightRecorder.snapshot("installed", snapshot);
     }
 
     @Override
     public void heldUp(String what) {
         sums.heldUp(what);
-        own.heldUp(what);
-        flightRecorder.heldUp(what);
     }
 }

@@ -12,13 +12,11 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeHealth.Cause;
 import io.raftkit.model.NodeId;
-import io.raftkit.spi.NodeObserver;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -55,7 +53,7 @@ final class HostMeters implements HostListener {
         this.host = host;
         this.registry = registry;
         this.tags = tags;
-        this.recorder = new MeterObserver(host.id(), registry, tags, configuration -> {}, null);
+        this.recorder = new MeterObserver(host.id(), registry, tags, configuration -> {});
         this.averageLeaderChanges = counter("raftkit.leader.changes");
         this.leaderChanges = counter("raftkit.groups.leader.changes");
         recorder.serversAre(Set.of());
@@ -71,10 +69,6 @@ final class HostMeters implements HostListener {
         return recorder;
     }
 
-    Optional<GroupObserver> observer(GroupId group) {
-        return Optional.ofNullable(groups.get(group));
-    }
-
     @Override
     public synchronized void started(GroupId group, RaftNode node) {
         GroupObserver observer = new GroupObserver(group, node, this);
@@ -85,7 +79,7 @@ final class HostMeters implements HostListener {
             hasCertificate = true;
             meters.add(gauges.certificate());
         }
-        node.observe(observer);
+        observer.start();
     }
 
     @Override
@@ -167,7 +161,7 @@ final class HostMeters implements HostListener {
     }
 
     synchronized void close() {
-        groups.values().forEach(group -> group.node().observe(NodeObserver.NONE));
+        groups.values().forEach(GroupObserver::stop);
         groups.clear();
         peersOfGroup.clear();
         metersOfPeer.values().forEach(meters::addAll);

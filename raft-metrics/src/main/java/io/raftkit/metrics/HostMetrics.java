@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.raftkit.RaftHost;
+import io.raftkit.RaftNode;
 import io.raftkit.model.GroupId;
 import org.jspecify.annotations.Nullable;
 
@@ -18,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  * metrics.group(GroupId.of("orders-7")).bindTo(anotherRegistry);
  * }</pre>
  *
- * <p>While they are bound, these metrics {@linkplain io.raftkit.RaftNode#observe observe} every node of the host.
+ * <p>While they are bound, these metrics {@linkplain RaftNode#addObserver observe} every node of the host.
  */
 public final class HostMetrics implements MeterBinder, AutoCloseable {
     private final RaftHost host;
     private final Tags tags;
-    private volatile @Nullable HostMeters meters;
+    private @Nullable HostMeters meters;
 
     /** The metrics of a host. */
     public HostMetrics(RaftHost host) {
@@ -44,30 +45,26 @@ public final class HostMetrics implements MeterBinder, AutoCloseable {
     @Override
     public synchronized void bindTo(MeterRegistry registry) {
         if (meters != null) {
-            throw new IllegalStateException("these metrics are bound already: use a composite registry");
+            throw new IllegalStateException("these metrics are bound already: create another HostMetrics");
         }
-        meters = new HostMeters(
-                host, registry, Tags.of("node", host.id().value()).and(tags));
+        synchronized (NodeTag.class) {
+            meters = new HostMeters(host, registry, NodeTag.unusedIn(registry, host.id(), "host", tags));
+        }
         host.addListener(meters);
     }
 
     /**
-     * The metrics of one group alone, with the tag {@code group}. Bind one at a time for each group, and close it when
-     * the group's node is closed. Use another registry than the host's: sums would count the group twice, and
-     * Prometheus needs the same tags for all meters of one name.
+     * The metrics of one group alone, with the tag {@code group}. Close them when the group's node is closed. Use
+     * another registry than the host's: sums would count the group twice, and Prometheus needs the same tags for all
+     * meters of one name.
      *
-     * @throws IllegalStateException if the metrics of the host are not bound
      * @throws IllegalArgumentException if the group does not run on this host
      */
     public RaftMetrics group(GroupId group) {
-        HostMeters bound = meters;
-        if (bound == null) {
-            throw new IllegalStateException("bind the metrics of host " + host.id() + " first");
-        }
-        GroupObserver observer = bound.observer(group)
+        RaftNode node = host.node(group)
                 .orElseThrow(
                         () -> new IllegalArgumentException("group " + group + " does not run on host " + host.id()));
-        return new RaftMetrics(observer.node(), tags.and("group", group.value()), observer);
+        return new RaftMetrics(node, tags.and("group", group.value()));
     }
 
     /** Removes the gauges, and stops observing the nodes. Counters and timers keep their values. */

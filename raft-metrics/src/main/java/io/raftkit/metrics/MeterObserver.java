@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records a node's measurements: all meters except gauges and {@code raftkit.leader.changes}. {@link RaftMetrics}
- * creates one; you need this class only to combine it with an observer of your own.
+ * creates one; you need this class only for these meters without the gauges.
  *
  * <p>Meters exist before their first event: Prometheus sees no increase in a series that begins with 1.
  */
@@ -65,9 +65,6 @@ public final class MeterObserver implements NodeObserver {
     private final Tags tags;
     private final Consumer<Configuration> onConfiguration;
 
-    /** Null on a multi-group host, where {@link GroupObserver} writes the Flight Recorder events. */
-    private final @Nullable FlightRecorder flightRecorder;
-
     private final Map<Stage, Map<NodeId, Timer>> stages = new EnumMap<>(Stage.class);
 
     /** The timers of requests that succeed. */
@@ -98,20 +95,14 @@ public final class MeterObserver implements NodeObserver {
      * @param tags for each meter
      */
     public MeterObserver(NodeId node, MeterRegistry registry, Iterable<Tag> tags) {
-        this(node, registry, Tags.of(tags), configuration -> {}, new FlightRecorder(node, ""));
+        this(node, registry, Tags.of(tags), configuration -> {});
     }
 
-    MeterObserver(
-            NodeId node,
-            MeterRegistry registry,
-            Tags tags,
-            Consumer<Configuration> onConfiguration,
-            @Nullable FlightRecorder flightRecorder) {
+    MeterObserver(NodeId node, MeterRegistry registry, Tags tags, Consumer<Configuration> onConfiguration) {
         this.node = node;
         this.registry = registry;
         this.tags = tags;
         this.onConfiguration = onConfiguration;
-        this.flightRecorder = flightRecorder;
         for (Stage stage : Stage.values()) {
             stages.put(stage, new ConcurrentHashMap<>());
         }
@@ -232,9 +223,6 @@ public final class MeterObserver implements NodeObserver {
     @Override
     public void synced(long nanos) {
         syncs.record(nanos, TimeUnit.NANOSECONDS);
-        if (flightRecorder != null) {
-            flightRecorder.synced(nanos);
-        }
     }
 
     @Override
@@ -242,9 +230,6 @@ public final class MeterObserver implements NodeObserver {
         if (status.leader() != null && !status.leader().equals(leader)) {
             leader = status.leader();
             leaderChanges++;
-        }
-        if (flightRecorder != null) {
-            flightRecorder.roleChanged(status);
         }
     }
 
@@ -284,16 +269,10 @@ public final class MeterObserver implements NodeObserver {
 
     private void snapshot(String event, Snapshot snapshot) {
         snapshots(event).record((double) snapshot.sizeBytes());
-        if (flightRecorder != null) {
-            flightRecorder.snapshot(event, snapshot);
-        }
     }
 
     @Override
     public void heldUp(String what) {
         holdUps(what).increment();
-        if (flightRecorder != null) {
-            flightRecorder.heldUp(what);
-        }
     }
 }

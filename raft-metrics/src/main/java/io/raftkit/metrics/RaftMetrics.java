@@ -29,22 +29,21 @@ import org.jspecify.annotations.Nullable;
  * metrics.bindTo(registry);
  * }</pre>
  *
- * <p>Each meter has the tag {@code node}. While the metrics are bound, the JDK Flight Recorder also gets events of the
- * node: elections, slow syncs, snapshots, and application code that blocks for an election timeout.
+ * <p>Each meter has the tag {@code node}: the node's id, or {@code id/group} if a running node with the same id and tags
+ * was bound to the registry before. While the metrics are bound, the JDK Flight Recorder also gets events of the node:
+ * elections, slow syncs, snapshots, and application code that blocks for an election timeout.
  */
 public final class RaftMetrics implements MeterBinder, AutoCloseable {
     private final RaftNode node;
-    private final Tags tags;
-
-    /** The host's observer of this node; null unless these metrics come from {@link HostMetrics#group}. */
-    private final @Nullable GroupObserver onHost;
-
+    private final Tags ownTags;
     private final List<Meter> meters = new ArrayList<>();
 
     /** The meters for each other member, which change with the configuration. */
     private final Map<NodeId, List<Meter>> ofPeers = new HashMap<>();
 
-    private @Nullable MeterRegistry registry;
+    private @Nullable Binding binding;
+
+    private record Binding(MeterRegistry registry, CommonGauges gauges, List<NodeObserver> observers) {}
 
     /** The metrics of a started node. */
     public RaftMetrics(RaftNode node) {
@@ -53,29 +52,29 @@ public final class RaftMetrics implements MeterBinder, AutoCloseable {
 
     /** The metrics of a started node, with further tags for each meter. */
     public RaftMetrics(RaftNode node, Iterable<Tag> tags) {
-        this(node, tags, null);
-    }
-
-    RaftMetrics(RaftNode node, Iterable<Tag> tags, @Nullable GroupObserver onHost) {
         this.node = node;
-        this.onHost = onHost;
-        this.tags = Tags.of("node", node.id().value()).and(tags);
+        this.ownTags = Tags.of(tags);
     }
 
     /**
-     * Registers the meters, and {@linkplain RaftNode#observe observes} the node.
+     * Registers the meters, and {@linkplain RaftNode#addObserver observes} the node. Other metrics of the node, such as
+     * those of its server, are not affected.
      *
      * @throws IllegalStateException if the metrics are bound already, or the node was never started
      */
     @Override
     public synchronized void bindTo(MeterRegistry to) {
-        if (registry != null) {
-            throw new IllegalStateException("these metrics are bound already: use a composite registry");
+        if (binding != null) {
+            throw new IllegalStateException("these metrics are bound already: create another RaftMetrics");
         }
         node.status(); // throws an exception if the node was never started
-        registry = to;
-        CommonGauges gauges = gauges(to);
-        meters.addAll(gauges.own(node.id(), () -> node.health().isLive()));
+        Tags tags;
+        CommonGauges gauges;
+        synchronized (NodeTag.class) {
+            tags = NodeTag.unusedIn(to, node.id(), node.group().value(), ownTags);
+            gauges = new CommonGauges(to, tags, Descriptions::of, () -> Totals.of(node));
+            meters.addAll(gauges.own(node.id(), () -> node.health().isLive()));
+        }
         if (node.gauges().certificateExpiry().isPresent()) {
             meters.add(gauges.certificate());
         }
@@ -84,30 +83,18 @@ public final class RaftMetrics implements MeterBinder, AutoCloseable {
                 meters.addAll(gauges.queue(queue.name(), ""));
             }
         }
-        FlightRecorder events = onHost == null ? new FlightRecorder(node.id(), "") : null;
-        MeterObserver recorder = new MeterObserver(node.id(), to, tags, this::configured, events);
+        MeterObserver recorder = new MeterObserver(node.id(), to, tags, this::configured);
         meters.add(FunctionCounter.builder("raftkit.leader.changes", recorder, MeterObserver::leaderChanges)
                 .description(Descriptions.of("raftkit.leader.changes"))
                 .tags(tags)
                 .register(to));
-        observe(recorder);
-    }
-
-    private void observe(NodeObserver observer) {
-        if (onHost == null) {
-            node.observe(observer);
-        } else {
-            onHost.alsoReportTo(observer);
-        }
-    }
-
-    private CommonGauges gauges(MeterRegistry to) {
-        return new CommonGauges(to, tags, Descriptions::of, () -> Totals.of(node));
+        binding = new Binding(to, gauges, List.of(recorder, new FlightRecorder(node.id(), "")));
+        binding.observers().forEach(node::addObserver);
     }
 
     /** Adds the meters for new members, and removes those for former ones. */
     private synchronized void configured(Configuration configuration) {
-        MeterRegistry bound = registry;
+        Binding bound = binding;
         if (bound == null) {
             return;
         }
@@ -118,11 +105,11 @@ public final class RaftMetrics implements MeterBinder, AutoCloseable {
         ofPeers.entrySet().removeIf(peer -> {
             boolean isGone = !others.contains(peer.getKey());
             if (isGone) {
-                peer.getValue().forEach(bound::remove);
+                peer.getValue().forEach(bound.registry()::remove);
             }
             return isGone;
         });
-        others.forEach(id -> ofPeers.computeIfAbsent(id, gauges(bound)::peer));
+        others.forEach(id -> ofPeers.computeIfAbsent(id, bound.gauges()::peer));
     }
 
     static String nameOf(Enum<?> value) {
@@ -132,14 +119,14 @@ public final class RaftMetrics implements MeterBinder, AutoCloseable {
     /** Removes the gauges, and stops observing the node. Counters and timers keep their values. */
     @Override
     public synchronized void close() {
-        MeterRegistry bound = registry;
+        Binding bound = binding;
         if (bound != null) {
-            observe(NodeObserver.NONE);
+            bound.observers().forEach(node::removeObserver);
             ofPeers.values().forEach(meters::addAll);
-            meters.forEach(bound::remove);
+            meters.forEach(bound.registry()::remove);
             ofPeers.clear();
             meters.clear();
-            registry = null;
+            binding = null;
         }
     }
 }
