@@ -6,11 +6,13 @@ import io.raftkit.spi.StateMachine;
 import io.raftkit.testkit.upgrade.run.UpgradeRun;
 import io.raftkit.testkit.upgrade.run.Version;
 import io.raftkit.typed.Protocol;
+import io.raftkit.typed.Queries;
 import io.raftkit.typed.TypedStateMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -49,6 +51,25 @@ public final class Application<C, Q> {
                 withoutRequests(version, node -> protocol.stateMachine(machines.get())),
                 protocol::command,
                 protocol.queries()::encode);
+    }
+
+    /**
+     * Like {@link #of(int, Protocol, Supplier)}, for a state machine that answers {@link Queries} of their own type:
+     * {@code Application.of(1, PROTOCOL, Bank::new, STATEMENTS, Bank::statement)}.
+     *
+     * @param answer is called instead of {@link TypedStateMachine#query}
+     */
+    public static <C, Q, R, M extends TypedStateMachine<C, Q, R>, P, A> Application<C, P> of(
+            int version,
+            Protocol<C, Q, R> protocol,
+            Supplier<M> machines,
+            Queries<P, A> queries,
+            BiFunction<M, P, A> answer) {
+        Function<String, StateMachine> onBytes = node -> {
+            M machine = machines.get();
+            return protocol.stateMachine(machine, queries, query -> answer.apply(machine, query));
+        };
+        return new Application<>(withoutRequests(version, onBytes), protocol::command, queries.queries()::encode);
     }
 
     /**

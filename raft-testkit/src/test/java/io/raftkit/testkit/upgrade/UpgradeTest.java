@@ -13,6 +13,7 @@ import io.raftkit.testkit.files.CrashFileSystem;
 import io.raftkit.testkit.simulation.host.StateInFile;
 import io.raftkit.typed.Codec;
 import io.raftkit.typed.Protocol;
+import io.raftkit.typed.Queries;
 import io.raftkit.typed.SnapshotVersion;
 import io.raftkit.typed.TypedStateMachine;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -260,6 +262,26 @@ class UpgradeTest {
     }
 
     @Test
+    void answersOfTheirOwnTypeAreCompared() {
+        Protocol<String, String, String> texts = new Protocol<>(Codec.TEXT, Codec.TEXT, Codec.TEXT);
+        Codec<Integer> numbers =
+                Codec.of(number -> Bytes.utf8(number.toString()), bytes -> Integer.valueOf(bytes.toUtf8()));
+        Queries<Integer, Integer> lengths = new Queries<>(numbers, numbers);
+        Function<String, Application<String, Integer>> answering = answer -> Application.of(
+                        1,
+                        texts,
+                        () -> new Answering(answer),
+                        lengths,
+                        (machine, times) -> times * machine.query("").length())
+                .commands(random -> "add")
+                .queries(random -> 7);
+
+        Upgrade.of(answering.apply("a"), answering.apply("b")).run();
+        assertThatThrownBy(Upgrade.of(answering.apply("a"), answering.apply("bb"))::run)
+                .hasMessageContainingAll("answered '7'", "answered '14'");
+    }
+
+    @Test
     void aNewEventWithoutATestOfTheVersionIsFound() throws IOException {
         class Publishing extends Counter {
             @Override
@@ -379,10 +401,20 @@ class UpgradeTest {
         class Mute extends Counter {
             @Override
             public Bytes query(Bytes query) {
-                throw new IllegalArgumentException();
+                throw new IllegalArgumentException("no such account");
             }
         }
-        assertThatThrownBy(Upgrade.of(version(0, Mute::new), FIRST)::run).hasMessageContaining("every query fails");
+        class Picky extends Counter {
+            @Override
+            public OptionalInt check(Bytes command) {
+                throw new IllegalArgumentException("no such article");
+            }
+        }
+        assertThatThrownBy(Upgrade.of(version(0, Mute::new), FIRST)::run)
+                .hasMessageContainingAll("every query fails", "no such account")
+                .hasRootCauseMessage("no such account");
+        assertThatThrownBy(Upgrade.of(version(0, Picky::new), FIRST)::run)
+                .hasMessageContainingAll("no command", "no such article");
         assertThatThrownBy(Upgrade.of(FIRST, Application.of(2, Counter::new))::run)
                 .hasMessageContaining("call Application.queries");
         assertThatThrownBy(() -> Upgrade.of(FIRST, version(0, Counter::new))).hasMessageContaining("old version first");

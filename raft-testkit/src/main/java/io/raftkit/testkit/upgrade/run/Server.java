@@ -9,6 +9,7 @@ import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateMachine;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A node from one start to its end. */
@@ -69,10 +70,11 @@ final class Server {
         }
     }
 
-    Journal.Answer answer(Bytes query) {
+    Journal.Answer answer(Bytes query, Consumer<RuntimeException> onFailure) {
         try (QueryCapture<Bytes> capture = machine.captureQuery(query).orElse(() -> machine.query(query))) {
             return new Journal.Answer(toString(), query, List.of(capture.answer()));
         } catch (RuntimeException e) {
+            onFailure.accept(e);
             return new Journal.Answer(toString(), query, List.of());
         }
     }

@@ -62,6 +62,7 @@ public final class UpgradeRun {
     private final List<String> steps = new ArrayList<>();
     private boolean isUpgraded;
     private boolean wasEverAnswered;
+    private @Nullable RuntimeException queryFailure;
 
     /** The last applied entry at the latest start of the scenario. Restarts after crashes do not count. */
     private long lastOldIndex;
@@ -380,10 +381,12 @@ public final class UpgradeRun {
     private void requireServed(Deployment client) {
         steps.add("send commands of the " + client);
         int applied = 0;
+        Throwable lastFailure = null;
         for (int i = 0; i < conditions.commands(); i++) {
             Server server = any(servers.running());
             Bytes command = client.version().commands().apply(random);
             Optional<Throwable> failure = servers.failureOf("a result at " + server, send(server, command));
+            lastFailure = failure.orElse(null);
             if (failure.isEmpty()) {
                 applied++;
             } else if (failure.get() instanceof InvalidRequestException && server.isValid(command)) {
@@ -395,7 +398,7 @@ public final class UpgradeRun {
             }
         }
         if (applied == 0) {
-            throw new AssertionError("no command of the " + client + " was applied: draw valid ones");
+            throw noneIsValid("no command of the " + client + " was applied", lastFailure);
         }
         compare();
     }
@@ -411,9 +414,9 @@ public final class UpgradeRun {
     private void compare() {
         servers.settle();
         for (Server server : servers.running()) {
-            oldQueries.forEach(query -> journal.add(server.answer(query)));
+            oldQueries.forEach(query -> ask(server, query));
             if (isUpgraded && server.deployment().isNew()) {
-                newQueries.forEach(query -> journal.add(server.answer(query)));
+                newQueries.forEach(query -> ask(server, query));
             }
         }
         journal.requireAgreement();
@@ -423,9 +426,18 @@ public final class UpgradeRun {
         requireAnswer(isAnswered || journal.hasHadTimers()); // all queried entries may have expired
     }
 
-    private static void requireAnswer(boolean isAnswered) {
+    private void ask(Server server, Bytes query) {
+        journal.add(server.answer(query, failure -> queryFailure = failure));
+    }
+
+    private void requireAnswer(boolean isAnswered) {
         if (!isAnswered) {
-            throw new AssertionError("every query fails, so states cannot be compared: draw valid ones");
+            throw noneIsValid("every query fails, so states cannot be compared", queryFailure);
         }
+    }
+
+    private static AssertionError noneIsValid(String finding, @Nullable Throwable last) {
+        String example = last == null ? "" : ". The last one failed with: " + Refusal.explain(last);
+        return new AssertionError(finding + ": draw valid ones" + example, last);
     }
 }
