@@ -28,6 +28,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.opentest4j.TestAbortedException;
 
 /**
@@ -406,6 +407,14 @@ public abstract class LogStoreContract extends RunnerCheck {
     @Test
     void aWriteOfManyLargeEntriesIsKept() {
         new LogSizeChecks(newLog()).manyBytes();
+    }
+
+    /** Uses real files, because the simulated file system would keep several copies on the heap. */
+    @Test
+    void aLargeLogIsRecoveredWhole(@TempDir Path onDisk) {
+        Path usual = newDirectory();
+        Path directory = usual.getFileSystem() instanceof CrashFileSystem ? onDisk : usual;
+        LargeLog.check(() -> open(directory));
     }
 
     @Test

@@ -34,9 +34,9 @@ record ContractRun(int passed, List<Failure> failures) {
         return of(selectClass(contract));
     }
 
-    /** Runs one of the checks. */
+    /** Runs one of the checks. The types of its parameters, if it has any, follow its name in parentheses. */
     static ContractRun of(Class<?> contract, String check) {
-        return of(selectMethod(contract, check));
+        return of(selectMethod(contract.getName() + "#" + check));
     }
 
     /** Runs one of the checks, and returns the report of what was not checked. */

@@ -120,6 +120,13 @@ class SmallStoresTest {
         }
     }
 
+    static final class RecoversOneBuffer extends Table {
+        @Override
+        long recoveredRows() {
+            return read(0, Long.MAX_VALUE, 64 << 20).size();
+        }
+    }
+
     static final class InsertsInOneStatement extends Table {
         @Override
         void checkStatement(List<LogEntry> entries) throws IOException {
@@ -172,6 +179,8 @@ class SmallStoresTest {
     static Stream<Arguments> smallOnes() {
         return Stream.of(
                 Arguments.of(RecoversOnePage.class, LONG_LOG, "index 1001 is missing"),
+                Arguments.of(
+                        RecoversOneBuffer.class, "aLargeLogIsRecoveredWhole(java.nio.file.Path)", "a log of 72 MiB"),
                 Arguments.of(InsertsInOneStatement.class, LONG_LOG, "too many SQL variables"),
                 Arguments.of(InsertsInOneStatement.class, "aWriteOfManyLargeEntriesIsKept", "packet too large"),
                 Arguments.of(ClearsAllPieces.class, "twoSnapshotsAreWrittenSideBySide", "at the same time"),
