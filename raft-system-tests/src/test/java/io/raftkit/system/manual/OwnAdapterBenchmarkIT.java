@@ -31,7 +31,12 @@ class OwnAdapterBenchmarkIT {
             + "<artifactId>exec-maven-plugin</artifactId><version>3.6.4</version></plugin>";
 
     /** Shortens the run. Without a warm-up, the first request of a cold JVM can take all of the measured second. */
-    private static final String BRIEFLY = " -wi 1 -w 1 -i 1 -r 1 -jvmArgsAppend -XX:TieredStopAtLevel=1 -rf json";
+    private static final String BRIEFLY = " -wi 1 -w 1 -i 1 -r 1 -rf json";
+
+    /** JMH passes these options on to its forks. */
+    private static final String JVM = "-XX:TieredStopAtLevel=1 -Xmx768m ";
+
+    private static final String SMALL_JVMS = " --heap 512m --jvm-options=-XX:TieredStopAtLevel=1";
 
     /** Shows that the POM runs tests. The module of the examples runs all of them. */
     private static final String SOME_TESTS = "test -Dtest=SimpleLogTest#termAndVote*,SqliteTest";
@@ -74,6 +79,7 @@ class OwnAdapterBenchmarkIT {
                         "raft-transport-netty",
                         "raft-client",
                         "raft-metrics",
+                        "raft-server",
                         "raft-testkit",
                         "raft-bench"));
         String[] command = listing(BENCHMARK, "sh").replace("\\\n", "").split("\"", -1);
@@ -82,7 +88,7 @@ class OwnAdapterBenchmarkIT {
                 .replaceFirst("^mvn ", "")
                 .replace("test-compile", SOME_TESTS)
                 .split(" +", -1);
-        arguments[arguments.length - 1] += command[1] + BRIEFLY;
+        arguments[arguments.length - 1] += JVM + command[1] + BRIEFLY;
 
         String printed = maven.run(project, arguments);
 
@@ -91,10 +97,33 @@ class OwnAdapterBenchmarkIT {
                 .containsPattern("log=com.example.SqliteAdapters +\\| throughput +\\| +[1-9][0-9,.]* requests/s")
                 .containsPattern("log=mapdb +\\| throughput +\\| +[1-9][0-9,.]* requests/s");
         assertThat(project.resolve("jmh-result.json")).content().contains("\"machine\"", "\"cpuTime\"");
+        assertThat(printed).as("the user's heap comes last").containsPattern("VM options: .*-Xmx768m\\R");
         assertThat(project.resolve("target/bench-data")).isEmptyDirectory();
         assertThat(project.resolve("target/surefire-reports/com.example.SimpleLogTest.txt"))
                 .content()
                 .contains("Tests run: 1,");
+        runOtherCommands(maven, project);
+    }
+
+    /** These need classes that JMH's run of a cluster does not load. */
+    private static void runOtherCommands(SeparateMaven maven, Path project) throws Exception {
+        String log = " --log com.example.FileAdapters" + SMALL_JVMS;
+        String once = " --rounds 1 --warmup 2s --window 1s";
+        assertThat(bench(maven, project, "compare --outstanding 16" + once + log))
+                .containsPattern("FileAdapters +\\| +[1-9]");
+        assertThat(bench(maven, project, "latency --rates 100" + once + log))
+                .containsPattern("FileAdapters +\\| +[1-9]");
+        assertThat(bench(maven, project, "failover --repeats 1 --settle 1s" + log))
+                .containsPattern("FileAdapters +\\| killed +\\| +1 ");
+    }
+
+    private static String bench(SeparateMaven maven, Path project, String command) throws Exception {
+        return maven.run(
+                project,
+                "exec:exec",
+                "-Dexec.executable=java",
+                "-Dexec.classpathScope=test",
+                "-Dexec.args=" + JVM + "-cp %classpath io.raftkit.bench.Main " + command);
     }
 
     private static void copyExamples(Path project, String sourceSet, String name) throws IOException {
