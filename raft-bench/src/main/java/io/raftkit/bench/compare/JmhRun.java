@@ -142,8 +142,9 @@ public final class JmhRun {
         ResultFormatFactory.getInstance(ResultFormatType.JSON, new PrintStream(bytes, true, StandardCharsets.UTF_8))
                 .writeOut(all);
         JsonNode results = JSON.readTree(bytes.toByteArray());
-        results.forEach(result ->
-                ((ObjectNode) result).set(JmhReport.MACHINE, JSON.valueToTree(ReportTables.conditions(machine))));
+        results.forEach(result -> ((ObjectNode) result)
+                .put(JmhReport.SYNC_MICROS, machine.fsyncMicrosMedian())
+                .set(JmhReport.MACHINE, JSON.valueToTree(ReportTables.conditions(machine))));
         if (line.getResult().hasValue() || line.getResultFormat().hasValue()) {
             ResultFormatType format = line.getResultFormat().orElse(ResultFormatType.CSV);
             String file = line.getResult().orElse("jmh-result." + format.name().toLowerCase(Locale.ROOT));

@@ -46,9 +46,10 @@ import org.openjdk.jmh.annotations.Warmup;
 @Threads(1) // the loop of requests belongs to one thread
 @BenchmarkMode(Mode.Throughput)
 @OutputTimeUnit(TimeUnit.SECONDS)
+// A heap of fixed size. The user's -Xmx follows these options and wins; an -Xms here could contradict it.
 @Fork(
         value = 3,
-        jvmArgsAppend = {"-Xms2g", "-Xmx2g"})
+        jvmArgsPrepend = {"-Xmx2g", "-XX:InitialRAMPercentage=100", "-XX:MaxHeapFreeRatio=100"})
 @Warmup(iterations = 5, time = 2)
 @Measurement(iterations = 5, time = 2)
 @SuppressWarnings("NullAway.Init") // JMH calls start()

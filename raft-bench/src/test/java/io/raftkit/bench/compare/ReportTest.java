@@ -26,6 +26,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ReportTest {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -232,10 +234,55 @@ class ReportTest {
                         .contains(
                                 "96 cores",
                                 "Other processes used up to 85 %",
-                                "ClusterBenchmark with nodes=3",
+                                "ClusterBenchmark.requests with nodes=3",
                                 "log=a.Own",
                                 "38.50")
                         .doesNotContain("ops/s"));
+    }
+
+    private static JmhReport appends(String log, String mode, double score, String unit) throws IOException {
+        String result = """
+            {"benchmark": "a.LogAppendBenchmark.appendLatency", "mode": "%s", "syncMicros": 128.0,
+             "params": {"batch": "%s", "log": "%s", "size": "256"},
+             "primaryMetric": {"score": %s, "scoreError": 12345, "scoreUnit": "%s"},
+             "secondaryMetrics": {"cpuTime": {"score": 1038.5}, "entries": {"score": 1234567, "scoreUnit": "ops/s"},
+                                  "p0.50": {"score": 1111, "scoreUnit": "us/op"},
+                                  "p0.90": {"score": 2222, "scoreUnit": "us/op"},
+                                  "p0.99": {"score": 3333, "scoreUnit": "us/op"}}}
+            """;
+        return new JmhReport(JSON.readTree("[" + result.formatted(mode, 1, log, score, unit) + ","
+                + result.formatted("thrpt", 1024, "mapdb", 900, "ops/s") + "]"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a.Own, sample, 12, us/op, true",
+        "a.Own, thrpt, 83333, ops/s, true",
+        "a.Own, avgt, 0.012, ms/op, true",
+        "a.Own, sample, 100, us/op, false",
+        "a.Own, thrpt, 12, ops/s, false",
+        "memory, sample, 12, us/op, false"
+    })
+    void logThatIsFasterThanASyncIsNamed(String log, String mode, double score, String unit, boolean isNamed)
+            throws IOException {
+        JmhReport report = appends(log, mode, score, unit);
+
+        for (String shown : List.of(report.text(), report.page())) {
+            assertThat(shown.contains(log + " appends in 12 us, but a sync of this disk takes 128 us"))
+                    .as(shown)
+                    .isEqualTo(isNamed);
+            assertThat(shown.contains("cannot be syncing")).as(shown).isEqualTo(isNamed);
+            assertThat(shown).doesNotContain("mapdb appends");
+        }
+    }
+
+    @Test
+    void summaryOfJmhFitsATerminal() throws IOException {
+        String text = appends("com.example.storage.BerkeleyAdapters", "thrpt", 123_456, "ops/s")
+                .text();
+
+        assertThat(text.lines()).allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(120));
+        assertThat(text).contains("123,456 operations/s", "1,234,567 entries/s", "3,333 us/op", "in microseconds.");
     }
 
     @Test

@@ -8,6 +8,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -16,12 +19,19 @@ import java.util.stream.StreamSupport;
 public final class JmhReport {
     public static final String MACHINE = "machine";
 
+    /** The field of a result with the median time of a synced write in the benchmark's directory. */
+    public static final String SYNC_MICROS = "syncMicros";
+
+    private static final Pattern LINE = Pattern.compile("(.{1,120}|\\S+)(?: |$)");
+    private static final Set<String> PERCENTILES = Set.of("p0.50", "p0.99", "p0.999");
+    private static final Map<String, Double> MICROS = Map.of("ns", 1e-3, "us", 1.0, "ms", 1e3, "s", 1e6, "min", 6e7);
+
     private static final String LEGEND = "result: the mean of all iterations. +/-: its error at 99.9 % confidence."
             + " CPU us: processor time of the whole JVM for one operation, in microseconds.";
 
     private final Map<String, String> conditions = new LinkedHashMap<>();
     private final Map<String, TextTable> tables = new LinkedHashMap<>();
-    private final double othersPercent;
+    private final List<String> warnings = new ArrayList<>();
 
     public JmhReport(JsonNode results) {
         Map<String, List<JsonNode>> suites = new LinkedHashMap<>();
@@ -40,7 +50,7 @@ public final class JmhReport {
                     "JVM options",
                     all(result.path("jvmArgs")).map(JsonNode::asText).collect(Collectors.joining(" ")));
         }
-        othersPercent = all(results)
+        double othersPercent = all(results)
                 .mapToDouble(result -> result.path("secondaryMetrics")
                         .path(CostProfiler.OTHERS)
                         .path("score")
@@ -54,7 +64,9 @@ public final class JmhReport {
                         : String.format(Locale.ROOT, "up to %.0f %% of a core", othersPercent));
         conditions.put("durability", "mapdb and file sync each write to disk, memory syncs nothing");
         conditions.values().removeIf(String::isEmpty);
-        suites.forEach(this::addTable);
+        suites.forEach(this::addTables);
+        ReportTables.warning(othersPercent).ifPresent(warnings::add);
+        warnOfMissingSyncs(suites.getOrDefault("LogAppendBenchmark", List.of()));
     }
 
     private static Stream<JsonNode> all(JsonNode array) {
@@ -67,39 +79,71 @@ public final class JmhReport {
         return parts[Math.max(0, parts.length - fromEnd)];
     }
 
-    /** Adds the table of one benchmark class. Its heading has the parameters that all rows share. */
-    private void addTable(String suite, List<JsonNode> results) {
+    /**
+     * Adds the table of one benchmark class, whose heading has the parameters that all rows share. If the rows have
+     * parameters too, each method gets a table of its own, to fit the width of a terminal.
+     */
+    private void addTables(String suite, List<JsonNode> results) {
         List<String> shared = parameters(results.get(0));
         results.forEach(result -> shared.retainAll(parameters(result)));
-        TextTable table =
-                new TextTable().row("benchmark", "parameters", "measured", "result", "+/-", "CPU us", "also measured");
         for (JsonNode result : results) {
             List<String> own = parameters(result);
             own.removeAll(shared);
+            String method = name(result, 1);
+            String heading = (own.isEmpty() ? suite : suite + "." + method)
+                    + (shared.isEmpty() ? "" : " with " + String.join(", ", shared));
+            TextTable table = tables.computeIfAbsent(
+                    heading,
+                    first -> new TextTable().row("benchmark", "parameters", "measured", "result", "+/-", "CPU us"));
             JsonNode score = result.path("primaryMetric");
             JsonNode secondary = result.path("secondaryMetrics");
             table.row(
-                    name(result, 1),
+                    own.isEmpty() ? method : "",
                     String.join(", ", own),
                     mode(result.path("mode").asText()),
-                    withUnit(score, name(result, 1).equals("requests") ? "requests" : "operations"),
+                    withUnit(score, method.equals("requests") ? "requests" : "operations"),
                     number(score.path("scoreError")),
-                    number(secondary.path(CostProfiler.CPU).path("score")),
-                    secondary.properties().stream()
-                            .filter(metric -> isShown(metric.getKey(), metric.getValue()))
-                            .map(metric ->
-                                    metric.getValue().path("scoreUnit").asText().startsWith("ops/")
-                                            ? withUnit(metric.getValue(), metric.getKey())
-                                            : metric.getKey() + " " + withUnit(metric.getValue(), ""))
-                            .collect(Collectors.joining("; ")));
+                    number(secondary.path(CostProfiler.CPU).path("score")));
+            secondary.properties().stream()
+                    .filter(metric -> isShown(metric.getKey(), metric.getValue()))
+                    .forEach(
+                            metric -> table.row("", "", metric.getKey(), withUnit(metric.getValue(), metric.getKey())));
         }
-        tables.put(shared.isEmpty() ? suite : suite + " with " + String.join(", ", shared), table);
+    }
+
+    /** Names each log whose appends take less than half the time of a sync. Half, because the disk's speed varies. */
+    private void warnOfMissingSyncs(List<JsonNode> appends) {
+        Map<String, Double> fastest = new TreeMap<>();
+        for (JsonNode result : appends) {
+            double micros = microsPerOperation(result.path("primaryMetric"));
+            if (micros < result.path(SYNC_MICROS).asDouble() / 2) {
+                fastest.merge(result.path("params").path("log").asText(), micros, Math::min);
+            }
+        }
+        fastest.remove("memory");
+        fastest.forEach((log, micros) -> warnings.add(String.format(
+                Locale.ROOT,
+                "The log %s appends in %.0f us, but a sync of this disk takes %.0f us. Unless the store writes to a"
+                        + " faster disk, it cannot be syncing each write, and a power failure can lose acknowledged"
+                        + " commands.",
+                log,
+                micros,
+                appends.get(0).path(SYNC_MICROS).asDouble())));
+    }
+
+    /** Converts a score in a unit such as {@code ops/s} or {@code us/op}; NaN for other units. */
+    private static double microsPerOperation(JsonNode metric) {
+        String unit = metric.path("scoreUnit").asText();
+        double micros = MICROS.getOrDefault(unit.replaceFirst("^ops/|/op$", ""), Double.NaN);
+        double score = metric.path("score").asDouble();
+        return unit.startsWith("ops/") ? micros / score : micros * score;
     }
 
     private static boolean isShown(String name, JsonNode metric) {
         boolean isNoEvent = metric.path("scoreUnit").asText().equals("#")
                 && metric.path("score").asDouble() == 0;
-        return !isNoEvent && !name.equals(CostProfiler.CPU) && !name.equals(CostProfiler.OTHERS);
+        boolean isOtherPercentile = name.matches("p\\d\\.\\d+") && !PERCENTILES.contains(name);
+        return !isNoEvent && !isOtherPercentile && !name.equals(CostProfiler.CPU) && !name.equals(CostProfiler.OTHERS);
     }
 
     private static List<String> parameters(JsonNode result) {
@@ -135,16 +179,20 @@ public final class JmhReport {
 
     public String text() {
         StringBuilder text = new StringBuilder();
-        conditions.forEach((name, value) -> text.append("- " + name + ": " + value + "\n"));
-        tables.forEach((heading, table) -> text.append("\n" + heading + "\n\n" + table));
-        text.append("\n" + LEGEND + "\n");
-        ReportTables.warning(othersPercent).ifPresent(warning -> text.append("WARNING: " + warning + "\n"));
+        conditions.forEach((name, value) -> text.append(wrapped("- " + name + ": " + value)));
+        tables.forEach((heading, table) -> text.append("\n" + wrapped(heading) + "\n" + table));
+        text.append("\n" + wrapped(LEGEND));
+        warnings.forEach(warning -> text.append(wrapped("WARNING: " + warning)));
         return text.toString();
+    }
+
+    private static String wrapped(String paragraph) {
+        return LINE.matcher(paragraph).replaceAll("$1\n");
     }
 
     public String page() {
         HtmlPage page = new HtmlPage("RaftKit benchmarks: JMH");
-        ReportTables.warning(othersPercent).ifPresent(page::warning);
+        warnings.forEach(page::warning);
         page.facts(conditions);
         tables.forEach((heading, table) -> page.heading(heading).table(table));
         return page.facts(Map.of("columns", LEGEND)).toString();
