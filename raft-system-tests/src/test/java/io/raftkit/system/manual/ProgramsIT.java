@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
+import io.raftkit.Session;
 import io.raftkit.cli.Main;
+import io.raftkit.client.RaftClient;
 import io.raftkit.fixtures.Counter;
 import io.raftkit.fixtures.Eventually;
+import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.server.RaftServer;
@@ -193,6 +196,33 @@ class ProgramsIT {
                 "raftkit allows n2 to stop", () -> Main.commandLine().execute("status", "--can-stop=n2", client) == 0);
         terminals.get(1).stop();
         assertThat(terminals.get(1).printed()).contains("n2 has stopped");
+    }
+
+    @Test
+    void embeddedNodeEndsItsProcessAfterAFailure() throws Exception {
+        String failing = """
+            new io.raftkit.spi.ForwardingStateMachine(new Counter()) {
+                public io.raftkit.model.Bytes apply(ApplyContext context, io.raftkit.model.Bytes command) {
+                    throw new IllegalStateException("a local fault");
+                }
+            }""";
+        String program = listing("docs/guides/USING.md", "class WithPorts")
+                .replaceAll(", \"n[23]=[^\"]*\"", "")
+                .replace("new Counter()", failing);
+        int clients = LoopbackPorts.next();
+        int probe = LoopbackPorts.next();
+        Terminal node = start(
+                compile("failing", "WithPorts", program), CLASS_PATH, "WithPorts", "n1", "" + clients, "" + probe);
+        Eventually.holds("a ready node", () -> readiness(probe) == 200);
+
+        try (RaftClient client = RaftClient.connect("n1=:" + clients)) {
+            var unused = Session.open(client).join().propose(Bytes.utf8("1"));
+            assertThat(node.process().waitFor(55, TimeUnit.SECONDS))
+                    .as("has exited: %s", node.printed())
+                    .isTrue();
+        }
+        assertThat(node.process().exitValue()).isOne();
+        assertThat(node.printed()).contains("a local fault", "n1 has stopped");
     }
 
     /** The status of the probe's answer; 0 if nothing listens yet. */
@@ -393,7 +423,7 @@ class ProgramsIT {
         return Files.readString(Path.of("..", EXAMPLES + name + ".java")).replaceFirst("package .*", "");
     }
 
-    private static String listing(String page, String text) throws IOException {
+    static String listing(String page, String text) throws IOException {
         List<String> found = listings(page, text);
         assertThat(found).as("listings with '%s' in %s", text, page).isNotEmpty();
         return found.get(0);
