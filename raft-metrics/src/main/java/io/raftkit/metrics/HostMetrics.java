@@ -47,9 +47,7 @@ public final class HostMetrics implements MeterBinder, AutoCloseable {
         if (meters != null) {
             throw new IllegalStateException("these metrics are bound already: create another HostMetrics");
         }
-        synchronized (NodeTag.class) {
-            meters = new HostMeters(host, registry, NodeTag.unusedIn(registry, host.id(), "host", tags));
-        }
+        meters = NodeTag.register(registry, host.id(), "host", tags, all -> new HostMeters(host, registry, all));
         host.addListener(meters);
     }
 

@@ -68,13 +68,13 @@ public final class RaftMetrics implements MeterBinder, AutoCloseable {
             throw new IllegalStateException("these metrics are bound already: create another RaftMetrics");
         }
         node.status(); // throws an exception if the node was never started
-        Tags tags;
-        CommonGauges gauges;
-        synchronized (NodeTag.class) {
-            tags = NodeTag.unusedIn(to, node.id(), node.group().value(), ownTags);
-            gauges = new CommonGauges(to, tags, Descriptions::of, () -> Totals.of(node));
-            meters.addAll(gauges.own(node.id(), () -> node.health().isLive()));
-        }
+        binding = NodeTag.register(to, node.id(), node.group().value(), ownTags, tags -> register(to, tags));
+        binding.observers().forEach(node::addObserver);
+    }
+
+    private Binding register(MeterRegistry to, Tags tags) {
+        CommonGauges gauges = new CommonGauges(to, tags, Descriptions::of, () -> Totals.of(node));
+        meters.addAll(gauges.own(node.id(), () -> node.health().isLive()));
         if (node.gauges().certificateExpiry().isPresent()) {
             meters.add(gauges.certificate());
         }
@@ -88,8 +88,7 @@ public final class RaftMetrics implements MeterBinder, AutoCloseable {
                 .description(Descriptions.of("raftkit.leader.changes"))
                 .tags(tags)
                 .register(to));
-        binding = new Binding(to, gauges, List.of(recorder, new FlightRecorder(node.id(), "")));
-        binding.observers().forEach(node::addObserver);
+        return new Binding(to, gauges, List.of(recorder, new FlightRecorder(node.id(), "")));
     }
 
     /** Adds the meters for new members, and removes those for former ones. */
