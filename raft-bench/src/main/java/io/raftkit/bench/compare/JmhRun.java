@@ -138,12 +138,18 @@ public final class JmhRun {
                 .next();
         Machine machine = Machine.inspect(Files.createDirectories(Path.of(directory)));
         Collection<RunResult> all = new Runner(options(line)).run();
+        // The disk is timed again, or a moment of load before the run would make a log that syncs look too fast.
+        boolean hasAppends = all.stream()
+                .anyMatch(result -> result.getParams().getBenchmark().startsWith(SUITES + JmhReport.APPENDS));
+        double syncMicros = Math.min(
+                machine.fsyncMicrosMedian(),
+                (hasAppends ? Machine.inspect(Path.of(directory)) : machine).fsyncMicrosMedian());
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         ResultFormatFactory.getInstance(ResultFormatType.JSON, new PrintStream(bytes, true, StandardCharsets.UTF_8))
                 .writeOut(all);
         JsonNode results = JSON.readTree(bytes.toByteArray());
         results.forEach(result -> ((ObjectNode) result)
-                .put(JmhReport.SYNC_MICROS, machine.fsyncMicrosMedian())
+                .put(JmhReport.SYNC_MICROS, syncMicros)
                 .set(JmhReport.MACHINE, JSON.valueToTree(ReportTables.conditions(machine))));
         if (line.getResult().hasValue() || line.getResultFormat().hasValue()) {
             ResultFormatType format = line.getResultFormat().orElse(ResultFormatType.CSV);

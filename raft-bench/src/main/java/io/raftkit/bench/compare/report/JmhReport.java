@@ -22,6 +22,9 @@ public final class JmhReport {
     /** The field of a result with the median time of a synced write in the benchmark's directory. */
     public static final String SYNC_MICROS = "syncMicros";
 
+    /** The suite whose results are compared with {@link #SYNC_MICROS}. */
+    public static final String APPENDS = "LogAppendBenchmark";
+
     private static final Pattern LINE = Pattern.compile("(.{1,120}|\\S+)(?: |$)");
     private static final Set<String> PERCENTILES = Set.of("p0.50", "p0.99", "p0.999");
     private static final Map<String, Double> MICROS = Map.of("ns", 1e-3, "us", 1.0, "ms", 1e3, "s", 1e6, "min", 6e7);
@@ -66,7 +69,7 @@ public final class JmhReport {
         conditions.values().removeIf(String::isEmpty);
         suites.forEach(this::addTables);
         ReportTables.warning(othersPercent).ifPresent(warnings::add);
-        warnOfMissingSyncs(suites.getOrDefault("LogAppendBenchmark", List.of()));
+        warnOfMissingSyncs(suites.getOrDefault(APPENDS, List.of()));
     }
 
     private static Stream<JsonNode> all(JsonNode array) {
