@@ -246,7 +246,6 @@ class ReportTest {
              "params": {"batch": "%s", "log": "%s", "size": "256"},
              "primaryMetric": {"score": %s, "scoreError": 12345, "scoreUnit": "%s"},
              "secondaryMetrics": {"cpuTime": {"score": 1038.5}, "entries": {"score": 1234567, "scoreUnit": "ops/s"},
-                                  "p0.50": {"score": 1111, "scoreUnit": "us/op"},
                                   "p0.90": {"score": 2222, "scoreUnit": "us/op"},
                                   "p0.99": {"score": 3333, "scoreUnit": "us/op"}}}
             """;
@@ -274,6 +273,17 @@ class ReportTest {
             assertThat(shown.contains("cannot be syncing")).as(shown).isEqualTo(isNamed);
             assertThat(shown).doesNotContain("mapdb appends");
         }
+    }
+
+    @Test
+    void rareSlowAppendsDoNotHideThatTheOthersAreNotSynced() throws IOException {
+        JmhReport report = new JmhReport(JSON.readTree("""
+            [{"benchmark": "a.LogAppendBenchmark.appendLatency", "mode": "sample", "syncMicros": 128.0,
+              "params": {"log": "a.Own"}, "primaryMetric": {"score": 99, "scoreUnit": "us/op"},
+              "secondaryMetrics": {"p0.50": {"score": 12, "scoreUnit": "us/op"}}}]
+            """));
+
+        assertThat(report.text()).contains("a.Own appends in 12 us");
     }
 
     @Test

@@ -118,7 +118,8 @@ public final class JmhReport {
     private void warnOfMissingSyncs(List<JsonNode> appends) {
         Map<String, Double> fastest = new TreeMap<>();
         for (JsonNode result : appends) {
-            double micros = microsPerOperation(result.path("primaryMetric"));
+            JsonNode median = result.path("secondaryMetrics").path("p0.50"); // the mean includes compactions
+            double micros = microsPerOperation(median.isMissingNode() ? result.path("primaryMetric") : median);
             if (micros < result.path(SYNC_MICROS).asDouble() / 2) {
                 fastest.merge(result.path("params").path("log").asText(), micros, Math::min);
             }
