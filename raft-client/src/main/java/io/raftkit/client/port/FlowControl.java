@@ -89,14 +89,16 @@ final class FlowControl {
         ofPort.written(bytes);
     }
 
-    void readOrWait(Channel channel) {
+    /** {@code lacksMemory} says whether the arriving request waits for {@link RequestMemory}. */
+    void readOrWait(Channel channel, boolean lacksMemory) {
+        boolean mayRead = channel.isWritable() && !lacksMemory;
         boolean isReading = channel.config().isAutoRead();
         // With many groups, this limit is above the one in hasRoom, so that requests are refused before reading stops
         // for all groups.
         long limit = isShared ? MAX_SHARED_LOAD + 2L * Limits.MAX_FRAME_BYTES : Limits.MAX_LOAD;
-        if (isReading && (load > limit || !channel.isWritable())) {
+        if (isReading && (load > limit || !mayRead)) {
             channel.config().setAutoRead(false);
-        } else if (!isReading && load <= limit / 2 && channel.isWritable()) {
+        } else if (!isReading && load <= limit / 2 && mayRead) {
             channel.config().setAutoRead(true);
         }
     }

@@ -26,6 +26,7 @@ public final class PortLoop {
             ClientAuthorizer authorizer,
             EventRequestQuota eventQuota,
             AtomicBoolean isStopping,
+            RequestMemory requests,
             UnsentAnswers answers,
             TransportLog log) {}
 

@@ -48,6 +48,7 @@ class UnsentAnswersTest {
             new ClientAuthorizer(node.id(), AccessPolicy.ofPort(node.id(), null), false),
             new EventRequestQuota(),
             new AtomicBoolean(),
+            new RequestMemory(HEAP),
             new UnsentAnswers(HEAP, HEAP),
             new TransportLog("n1", warning -> {}));
     private final List<Client> clients = new ArrayList<>();

@@ -70,7 +70,12 @@ public final class NodeSessionLink implements SessionLink, SessionOpenLimiter.Ow
 
     @Override
     public void check(Bytes command) {
-        commandLimit.checkLength(command.length() + SessionRequest.HEADER_BYTES);
+        checkLength(command.length());
+    }
+
+    /** Like {@link #check}, for a command that has not arrived yet. */
+    public void checkLength(int bytes) {
+        commandLimit.checkLength(bytes + SessionRequest.HEADER_BYTES);
     }
 
     @Override

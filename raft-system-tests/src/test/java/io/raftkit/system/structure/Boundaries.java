@@ -93,6 +93,7 @@ public final class Boundaries {
                             "session.Bottleneck",
                             "runtime.Entrance",
                             "runtime.request.IndexedAnswer",
+                            "runtime.request.NodeSessionLink",
                             "session.ExplainedLink",
                             "session.LeaderAwareLink",
                             "session.SessionOpenLimiter",
