@@ -53,12 +53,16 @@ final class ClientWaits {
         this.clock = clock;
     }
 
-    /** Begins a wait. If that exceeds the limit, waits are aborted, possibly including this one. */
+    /**
+     * Begins a wait, or changes its size but not its timeout. If that exceeds the limit, waits are aborted, possibly
+     * including this one.
+     */
     void begin(Waiting client, long waitSize) {
         Host host = hosts.computeIfAbsent(client.address(), address -> new Host());
-        host.waits.put(client, new Wait(waitSize, clock.getAsLong() + timeoutNanos));
-        host.size += waitSize;
-        size += waitSize;
+        Wait before = host.waits.getOrDefault(client, new Wait(0, clock.getAsLong() + timeoutNanos));
+        host.waits.put(client, new Wait(waitSize, before.until()));
+        host.size += waitSize - before.size();
+        size += waitSize - before.size();
         while (size > limit) {
             Host largest = hosts.values().stream()
                     .max(Comparator.comparingLong(Host::size))

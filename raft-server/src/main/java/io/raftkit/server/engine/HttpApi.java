@@ -52,7 +52,7 @@ public final class HttpApi implements AutoCloseable {
     private final EventLoopGroup group =
             Sockets.nio(1, new DefaultThreadFactory("raftkit-http", true)).group();
     private final ChannelGroup open = new DefaultChannelGroup(group.next(), true);
-    private final HttpLimits limits = new HttpLimits(System::nanoTime);
+    private final HttpLimits limits = new HttpLimits(Runtime.getRuntime().maxMemory(), System::nanoTime);
     private final Channel listening;
 
     /** Set before the first connection is accepted. */

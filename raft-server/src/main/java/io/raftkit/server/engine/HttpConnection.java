@@ -25,7 +25,6 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.raftkit.client.access.AuditLog;
 import io.raftkit.libraries.DirectMemory;
@@ -68,7 +67,6 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings({"FutureReturnValueIgnored", "JavaUtilDate"})
 final class HttpConnection extends ChannelInboundHandlerAdapter implements ClientWaits.Waiting {
     private static final Log LOG = Log.of(HttpConnection.class);
-    private static final int LONG_BODY_BYTES = 64 << 10;
 
     /** The progress of the response to the current request. */
     private enum Answer {
@@ -93,11 +91,15 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     /** The concurrency slot of the latest request that was passed to a route. */
     private PendingRequests.@Nullable Place place;
 
+    /** The memory for the answer to that request. */
+    private LongAnswers.@Nullable Share share;
+
     /** The remaining parts of the response body; null if there are none. */
     private HttpResponse.@Nullable Rest rest;
 
     private HttpRequest request = new HttpRequest("GET", "/", null, Bytes.EMPTY);
     private ByteArrayOutputStream body = new ByteArrayOutputStream();
+    private long maxBodyBytes;
     private Answer answer = Answer.SENT;
     private boolean isComplete = true;
     private boolean isKeptAlive = true;
@@ -193,6 +195,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
             place.release();
         }
         endWait();
+        endShare();
         endRest();
         received.forEach(ReferenceCountUtil::release);
         received.clear();
@@ -235,7 +238,6 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         isKeptAlive = HttpUtil.isKeepAlive(head);
         isHttp10 = head.protocolVersion().equals(HttpVersion.HTTP_1_0);
         isHead = head.method().equals(HttpMethod.HEAD);
-        body = new ByteArrayOutputStream();
         Optional<HttpResponse> refusal;
         if (head.decoderResult().isFailure()) {
             refusal = Optional.of(malformed(head.decoderResult().cause()));
@@ -247,17 +249,19 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         }
         boolean isBodyHeldBack = HttpUtil.is100ContinueExpected(head);
         if (refusal.isPresent()) {
-            isKeptAlive &= !isBodyHeldBack && head.decoderResult().isSuccess();
+            // With an unknown transfer coding, the start of the next request is unknown too.
+            isKeptAlive &=
+                    !isBodyHeldBack && head.decoderResult().isSuccess() && !HttpRules.hasUnknownTransferCoding(request);
             answer(refusal.get());
             return;
         }
         if (isBodyHeldBack) {
             channel.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
         }
-        if (HttpUtil.isTransferEncodingChunked(head)) {
-            await(limits.uploads, routes.maxValueBytes());
-        } else if (HttpUtil.getContentLength(head, 0L) > 0) {
-            await(limits.uploads, HttpUtil.getContentLength(head, 0L));
+        maxBodyBytes =
+                HttpUtil.isTransferEncodingChunked(head) ? routes.maxValueBytes() : HttpUtil.getContentLength(head, 0L);
+        if (maxBodyBytes > 0) {
+            await(limits.uploads, HttpLimits.CONNECTION_BYTES);
         }
     }
 
@@ -325,6 +329,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         } catch (IOException e) {
             throw new IllegalStateException("unexpected failure of an in-memory stream", e);
         }
+        if (!(content instanceof LastHttpContent) && limits.uploads.equals(wait)) {
+            // The buffer doubles as it grows.
+            limits.uploads.begin(this, HttpLimits.CONNECTION_BYTES + Math.min(maxBodyBytes, 2L * body.size()));
+        }
     }
 
     /** Probes do not count as concurrent requests, so that a supervisor does not restart a server for being busy. */
@@ -339,7 +347,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
             var unused = probes.apply(request.rawPath()).thenAccept(response -> onLoop(loop, () -> answer(response)));
             return;
         }
-        PendingRequests pending = authorizer.isOfApplication(request) ? limits.pending : limits.pendingOfServer;
+        boolean isOfApplication = authorizer.isOfApplication(request);
+        PendingRequests pending = isOfApplication ? limits.pending : limits.pendingOfServer;
         PendingRequests.Place admitted = pending.admit(this::processed).orElse(null);
         place = admitted;
         if (admitted == null) {
@@ -347,10 +356,14 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
                     HttpResponse.UNAVAILABLE, "too many concurrent requests: nothing was changed, try again"));
             return;
         }
-        HttpRequest complete = request.with(Bytes.wrap(body.toByteArray()));
+        HttpRequest asked = request;
+        HttpRequest complete = asked.with(Bytes.wrap(body.toByteArray()));
         body = new ByteArrayOutputStream(0);
+        LongAnswers.Share memory = limits.longAnswers.open(address(), isOfApplication);
+        share = memory;
         var unused = admitted.caller
-                .call(() -> authorizer.route(routes, complete, origin))
+                .call(() -> HttpRules.decoded(complete, routes, plain -> authorizer.route(routes, plain, origin)))
+                .thenApply(response -> memory.admit(asked, response))
                 .thenAccept(response -> onLoop(loop, () -> admitted.answer(response)));
     }
 
@@ -369,36 +382,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     private void answer(HttpResponse response) {
-        ByteBuf content;
-        try {
-            content = isHead ? Unpooled.EMPTY_BUFFER : toSend(response.body());
-        } catch (OutOfMemoryError exhausted) {
-            HttpRules.discard(response);
-            String reason =
-                    "no direct memory for an answer of " + response.body().length() + " bytes: " + DirectMemory.ADVICE;
-            LOG.warn("a {} request has failed: {}", request.method(), reason);
-            answer(HttpResponse.problem(HttpResponse.FAILED, reason + "; a write may have taken effect"));
-            return;
-        }
-        answer(response, content);
-    }
-
-    /**
-     * Allocates the direct memory for a long body now. Netty would do that after it has written the status line, when
-     * a failure can no longer be reported.
-     */
-    private ByteBuf toSend(Bytes content) {
-        if (content.length() > LONG_BODY_BYTES) {
-            ByteBuf direct = channel.alloc().directBuffer(content.length(), content.length());
-            if (channel.pipeline().get(SslHandler.class) == null) {
-                return direct.writeBytes(content.asByteBuffer());
-            }
-            direct.release(); // the encrypted copy needs this room
-        }
-        return Unpooled.wrappedBuffer(content.asByteBuffer());
-    }
-
-    private void answer(HttpResponse response, ByteBuf body) {
+        body = new ByteArrayOutputStream(0); // a refused upload no longer counts
+        Bytes content = isHead ? Bytes.EMPTY : response.body();
         answer = Answer.BEING_SENT;
         rest = response.rest();
         boolean hasLength = rest == null;
@@ -409,8 +394,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         isKeptAlive &= !limits.isStopping || !received.isEmpty();
         isKeptAlive &= isWhole || !isHttp10; // HTTP/1.0 has no chunks: the end of the connection ends the body
         HttpResponseStatus status = HttpResponseStatus.valueOf(response.status());
-        io.netty.handler.codec.http.HttpResponse head = isWhole
-                ? new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, body)
+        boolean isOnePart = isWhole && content.length() <= HttpLimits.PART_BYTES;
+        io.netty.handler.codec.http.HttpResponse head = isOnePart
+                ? new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, wrapped(content))
                 : new DefaultHttpResponse(HttpVersion.HTTP_1_1, status);
         response.headers().forEach(head.headers()::set);
         head.headers().set(HttpHeaderNames.DATE, DateFormatter.format(new Date()));
@@ -426,15 +412,47 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
             // Without this header, an HTTP/1.0 client expects the server to close the connection.
             head.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.KEEP_ALIVE);
         }
-        if (isWhole) {
-            send(head, body.readableBytes(), this::answered);
+        if (isOnePart) {
+            endShare();
+            send(head, content.length(), this::answered);
         } else {
             channel.write(head);
-            send(new DefaultHttpContent(body), response.body().length(), this::sendRest);
+            sendBody(content, LongAnswers.isLong(response), isWhole ? this::sendEnd : this::sendRest);
         }
     }
 
-    /** Sends a part of the response, and runs {@code next} once that part is written to the socket. */
+    /** Sends a body in parts, so that it needs little direct memory, and a slow reader has time for each part. */
+    private void sendBody(Bytes unsent, boolean hasShare, Runnable next) {
+        Bytes part = unsent.slice(0, Math.min(unsent.length(), HttpLimits.PART_BYTES));
+        send(new DefaultHttpContent(wrapped(part)), hasShare ? 0 : part.length(), () -> {
+            if (part.length() < unsent.length()) {
+                sendBody(unsent.slice(part.length()), hasShare, next);
+            } else {
+                endShare();
+                next.run();
+            }
+        });
+    }
+
+    private static ByteBuf wrapped(Bytes content) {
+        return Unpooled.wrappedBuffer(content.asByteBuffer());
+    }
+
+    private void endShare() {
+        if (share != null) {
+            share.close();
+            share = null;
+        }
+    }
+
+    private void sendEnd() {
+        send(LastHttpContent.EMPTY_LAST_CONTENT, 0, this::answered);
+    }
+
+    /**
+     * Sends a part of the response, and runs {@code next} once that part is written to the socket. Until then, {@code
+     * bytes} count towards {@link HttpLimits#answers}.
+     */
     private void send(Object part, int bytes, Runnable next) {
         ChannelFuture sent = channel.writeAndFlush(part);
         if (!sent.isDone()) {
@@ -483,9 +501,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
             channel.close();
         } else if (part.isEmpty()) {
             endRest();
-            send(LastHttpContent.EMPTY_LAST_CONTENT, 0, this::answered);
+            sendEnd();
         } else {
-            send(new DefaultHttpContent(Unpooled.wrappedBuffer(part.asByteBuffer())), part.length(), this::sendRest);
+            send(new DefaultHttpContent(wrapped(part)), part.length(), this::sendRest);
         }
     }
 

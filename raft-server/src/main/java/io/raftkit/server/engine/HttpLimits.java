@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
  * slow clients do not keep out other clients.
  */
 final class HttpLimits {
-    /** The time for a client to begin a request, to send its body, or to read the answer. */
+    /** The time for a client to begin a request, to send its body, or to read a part of the answer. */
     static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(30);
 
     static final int MAX_CONCURRENT = 1024;
@@ -18,6 +18,9 @@ final class HttpLimits {
 
     /** The memory that a connection needs in addition to a body. */
     static final int CONNECTION_BYTES = 16 << 10;
+
+    /** A longer answer is one of the {@link LongAnswers}, and is written in parts of this size. */
+    static final int PART_BYTES = 64 << 10;
 
     /** Connections that wait for their next request, or for the rest of a refused one; each counts as 1. */
     final ClientWaits silent;
@@ -28,8 +31,10 @@ final class HttpLimits {
      */
     final ClientWaits uploads;
 
-    /** Connections whose client has not read the answer yet; limited in bytes, like uploads. */
+    /** Connections whose client has not read the answer yet; limited in bytes, not counting {@link #longAnswers}. */
     final ClientWaits answers;
+
+    final LongAnswers longAnswers;
 
     /** Requests that wait for the response of the application's {@code RequestHandler}. */
     final PendingRequests pending;
@@ -41,13 +46,14 @@ final class HttpLimits {
     boolean isStopping;
 
     /** @param clock in nanoseconds */
-    HttpLimits(LongSupplier clock) {
+    HttpLimits(long heapBytes, LongSupplier clock) {
         silent = new ClientWaits(MAX_SILENT, CLIENT_TIMEOUT, clock);
         pending = new PendingRequests(MAX_CONCURRENT, CLIENT_TIMEOUT, clock);
         pendingOfServer = new PendingRequests(MAX_CONCURRENT, CLIENT_TIMEOUT, clock);
-        long bytes = Runtime.getRuntime().maxMemory() / 4;
+        long bytes = heapBytes / 4;
         uploads = new ClientWaits(bytes, CLIENT_TIMEOUT, clock);
         answers = new ClientWaits(bytes, CLIENT_TIMEOUT, clock);
+        longAnswers = new LongAnswers(bytes);
     }
 
     /** Aborts all waits that have timed out. Call it about once a second. */

@@ -1,9 +1,13 @@
 package io.raftkit.server.engine;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.raftkit.model.Bytes;
 import io.raftkit.server.http.HttpRequest;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.http.RequestHandler;
+import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.HashMap;
@@ -14,11 +18,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
 /** The rules of RFC 9110 that hold for every route, so that no route has to know them. */
 public final class HttpRules {
     static final int NOT_MODIFIED = 304;
+    private static final int UNSUPPORTED_MEDIA_TYPE = 415;
 
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
     private static final Pattern TAG = Pattern.compile("(W/)?\"[^\"]*\"");
@@ -40,7 +46,8 @@ public final class HttpRules {
                         : sent;
                 return refusal(request)
                         .map(CompletableFuture::completedFuture)
-                        .orElseGet(() -> routes.route(request).thenApply(response -> applied(request, response)));
+                        .orElseGet(() ->
+                                decoded(request, routes, routes).thenApply(response -> applied(request, response)));
             }
 
             @Override
@@ -70,8 +77,51 @@ public final class HttpRules {
         return new URI(target.startsWith("//") ? "//host" + encoded : encoded.toString());
     }
 
-    /** A partial {@code PUT} must be refused, or its part would replace the whole value (§14.5). */
+    static boolean hasUnknownTransferCoding(HttpRequest request) {
+        String coding = request.header("Transfer-Encoding");
+        return coding != null && !coding.equalsIgnoreCase("chunked");
+    }
+
+    /**
+     * Passes a request to {@code route} with its body decompressed (§8.4), or refuses it. Otherwise a route would take
+     * the compressed bytes for the value. The limit of {@code routes} applies to the result too.
+     */
+    static CompletableFuture<HttpResponse> decoded(HttpRequest request, RequestHandler routes, RequestHandler route) {
+        String coding = request.header("Content-Encoding");
+        if (coding == null || request.body().isEmpty() || coding.matches("(?i)|identity")) {
+            return route.route(request);
+        }
+        if (!coding.matches("(?i)(x-)?gzip")) {
+            String line = "this Content-Encoding is not supported: send the body uncompressed, or as gzip";
+            return completedFuture(
+                    HttpResponse.problem(UNSUPPORTED_MEDIA_TYPE, line).with("Accept-Encoding", "gzip"));
+        }
+        Bytes body;
+        try (InputStream plain = new GZIPInputStream(request.body().asInputStream())) {
+            body = Bytes.wrap(plain.readNBytes(routes.maxValueBytes()));
+            if (plain.read() >= 0) {
+                return completedFuture(routes.tooLarge());
+            }
+        } catch (IOException e) {
+            return completedFuture(HttpResponse.problem(
+                    HttpResponse.BAD_REQUEST, "Content-Encoding is gzip, but the body is not valid gzip"));
+        }
+        Map<String, String> headers = new HashMap<>(request.headers());
+        headers.remove("content-encoding");
+        headers.replace("content-length", String.valueOf(body.length()));
+        return route.route(new HttpRequest(request.method(), request.rawPath(), request.rawQuery(), headers, body));
+    }
+
+    /**
+     * Refuses a body that a route would mistake for the value: one in an unknown transfer coding (RFC 9112, §6.1), or
+     * that of a partial {@code PUT} (§14.5).
+     */
     static Optional<HttpResponse> refusal(HttpRequest request) {
+        if (hasUnknownTransferCoding(request)) {
+            return Optional.of(HttpResponse.problem(
+                    HttpResponse.NOT_IMPLEMENTED,
+                    "the only supported Transfer-Encoding is chunked: compress with Content-Encoding: gzip"));
+        }
         return request.method().equals("PUT") && request.header("Content-Range") != null
                 ? Optional.of(HttpResponse.problem(
                         HttpResponse.BAD_REQUEST, "Content-Range is not supported: send the whole value"))

@@ -18,13 +18,18 @@ import io.raftkit.server.routes.ServerRoutes;
 import io.raftkit.server.routes.Values;
 import io.raftkit.server.setup.Addresses;
 import io.raftkit.transport.netty.HostPort;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,7 +40,7 @@ class HttpConnectionTest {
     private static final String TOKEN = "0123456789abcdef";
 
     private long now;
-    private final HttpLimits limits = new HttpLimits(() -> now);
+    private final HttpLimits limits = new HttpLimits(512 << 20, () -> now);
     private final Values store = new Values(MAX_VALUE_BYTES);
     private final FixedAdministration administration = new FixedAdministration();
     private RequestHandler routes = new ServerRoutes(
@@ -141,6 +146,48 @@ class HttpConnectionTest {
         assertThat(ask("PUT /kv/a HTTP/1.1\nContent-Range: bytes 8-9/10\nContent-Length: 2\n\nxy"))
                 .startsWith("HTTP/1.1 400");
         assertThat(ask("GET /kv/a HTTP/1.1\n\n")).startsWith("HTTP/1.1 404");
+    }
+
+    private String put(String coding, byte[] body) {
+        send("PUT /kv/a HTTP/1.1\nContent-Encoding: " + coding + "\nContent-Length: " + body.length + "\n\n");
+        channel.writeInbound(Unpooled.wrappedBuffer(body));
+        return answers();
+    }
+
+    private static byte[] gzip(String text) throws IOException {
+        ByteArrayOutputStream packed = new ByteArrayOutputStream();
+        try (OutputStream target = new GZIPOutputStream(packed)) {
+            Bytes.utf8(text).writeTo(target);
+        }
+        return packed.toByteArray();
+    }
+
+    @Test
+    void aCompressedBodyIsDecompressedOrRefused() throws IOException {
+        Values larger = new Values(100);
+        routes = larger;
+        channel = connect(Access.open());
+        byte[] longest = gzip("x".repeat(100));
+
+        assertThat(put("gzip", gzip("x".repeat(101)))).startsWith("HTTP/1.1 413");
+        assertThat(put("gzip", Arrays.copyOf(longest, longest.length - 1))).startsWith("HTTP/1.1 400");
+        assertThat(put("br", longest)).startsWith("HTTP/1.1 415").contains("Accept-Encoding: gzip");
+        assertThat(put("gzip, gzip", longest)).startsWith("HTTP/1.1 415");
+        assertThat(larger.pairs).isEmpty();
+
+        assertThat(put("identity", longest)).startsWith("HTTP/1.1 204");
+        assertThat(larger.last().body()).isEqualTo(Bytes.wrap(longest));
+        assertThat(put("GZip", longest)).startsWith("HTTP/1.1 204");
+        assertThat(larger.last().body().toUtf8()).isEqualTo("x".repeat(100));
+        assertThat(larger.last().headers()).isEqualTo(Map.of("content-length", "100"));
+    }
+
+    @Test
+    void anUnknownTransferCodingChangesNothingAndEndsTheConnection() {
+        assertThat(ask("PUT /kv/a HTTP/1.1\nTransfer-Encoding: gzip, chunked\n\n1\nx\n0\n\n"))
+                .startsWith("HTTP/1.1 501");
+        assertThat(channel.isOpen()).isFalse();
+        assertThat(store.pairs).isEmpty();
     }
 
     @Test

@@ -26,6 +26,10 @@ class HttpRulesTest {
         assertThat(send("HEAD", Map.of("if-none-match", "\"1\"")).status()).isEqualTo(304);
         assertThat(send("GET", Map.of("if-match", "W/\"1\"")).status()).isEqualTo(412);
         assertThat(send("PUT", Map.of("content-range", "bytes 0-1/9")).status()).isEqualTo(400);
+        assertThat(send("PUT", Map.of("transfer-encoding", "gzip, chunked")).status())
+                .isEqualTo(501);
+        HttpRequest compressed = new HttpRequest("PUT", "/", null, Map.of("content-encoding", "br"), Bytes.utf8("x"));
+        assertThat(mounted.route(compressed).join().status()).isEqualTo(415);
     }
 
     @Test

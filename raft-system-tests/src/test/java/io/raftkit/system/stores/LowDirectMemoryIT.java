@@ -258,7 +258,7 @@ class LowDirectMemoryIT {
 
         HttpURLConnection http = (HttpURLConnection)
                 URI.create("http://" + arguments[3] + "/large").toURL().openConnection();
-        assertThat(http.getResponseCode()).isEqualTo(HttpResponse.FAILED);
-        assertThat(Bytes.wrap(http.getErrorStream().readAllBytes()).toUtf8()).contains(FLAG);
+        assertThat(http.getResponseCode()).isEqualTo(HttpResponse.OK); // it is written in parts
+        assertThat(http.getInputStream().readAllBytes().length).isEqualTo(ABOVE_LIMIT);
     }
 }
