@@ -65,7 +65,12 @@ final class Outbox {
         return writes.isEmpty() ? 0 : now - writes.getFirst().at();
     }
 
-    /** Nanoseconds for which writes have been pending and none has completed; 0 if none is pending. */
+    /** Records that a part of the pending writes is stored. */
+    void progressed() {
+        lastWrittenAt = now;
+    }
+
+    /** Nanoseconds for which writes have been pending and nothing was stored; 0 if none is pending. */
     long timeWithoutProgress() {
         return writes.isEmpty() ? 0 : now - Math.max(writes.getFirst().at(), lastWrittenAt);
     }

@@ -97,6 +97,15 @@ final class LogWriter {
         return disk.isTightFor(offered.sizeBytes()) && !log.areAllWritesDurable();
     }
 
+    /** Passes on that the store has synced. A slow store does that many times before a long write is complete. */
+    void reportProgress() {
+        if (disk.takeSync()) {
+            core.logProgressed();
+            probe.logProgressed();
+            watch.written();
+        }
+    }
+
     private void reportWhenDurable(
             CompletionStage<Void> write, long sequence, long bytes, Consumer<List<Effect>> perform) {
         inbox.writing(bytes);

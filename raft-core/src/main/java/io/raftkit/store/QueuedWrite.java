@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 final class QueuedWrite extends CompletableFuture<Void> implements Runnable {
     private static final LogWrite NOTHING = LogWrite.append(List.of());
 
-    private final long bytes;
+    private long bytes;
+
+    /** Whether this is the beginning of a write whose rest follows in the queue. Nobody waits for such a part. */
+    private boolean isPart;
 
     // Changes that are passed to the log before the entries. Each is cleared once the log has accepted it.
     private @Nullable LogId reset;
@@ -77,6 +80,36 @@ final class QueuedWrite extends CompletableFuture<Void> implements Runnable {
 
     boolean isReset() {
         return reset != null;
+    }
+
+    boolean isPart() {
+        return isPart;
+    }
+
+    /**
+     * Moves the changes before the entries, and the first entries within both limits, to a new write that must precede
+     * this one. Moves at least one entry. Returns null if none would be left.
+     */
+    @Nullable
+    QueuedWrite splitOff(long maxBytes, int maxEntries) {
+        List<LogEntry> all = entries();
+        if (all.size() < 2 || (bytes <= maxBytes && all.size() <= maxEntries)) {
+            return null;
+        }
+        int count = 1;
+        long taken = all.get(0).sizeBytes();
+        while (count < maxEntries && taken + all.get(count).sizeBytes() <= maxBytes) {
+            taken += all.get(count++).sizeBytes();
+        }
+        var part = new QueuedWrite(null, new LogWrite(hardState, write.truncateAfter(), all.subList(0, count)), taken);
+        part.isPart = true;
+        part.truncates = truncates;
+        part.compactableTo = compactableTo;
+        write = LogWrite.append(all.subList(count, all.size()));
+        bytes -= taken;
+        hardState = null;
+        truncates = false;
+        return part;
     }
 
     /** Whether nothing but its entries is left to be passed to the log. */

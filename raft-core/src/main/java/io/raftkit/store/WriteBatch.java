@@ -20,10 +20,16 @@ final class WriteBatch {
     private int applied;
     private boolean hasReset;
 
-    /** Begins a batch with the first writes of the queue, up to {@code maxBytes} in total but at least one write. */
-    void takeFrom(Deque<QueuedWrite> queue, long maxBytes) {
-        while (!queue.isEmpty() && (writes.isEmpty() || bytes + queue.element().bytes() <= maxBytes)) {
-            bytes += queue.element().bytes();
+    /** Begins a batch with the first writes of the queue, within both limits in total, but at least one write. */
+    void takeFrom(Deque<QueuedWrite> queue, long maxBytes, int maxEntries) {
+        long entries = 0;
+        while (!queue.isEmpty()) {
+            QueuedWrite next = queue.element();
+            entries += next.entries().size();
+            if (!writes.isEmpty() && (bytes + next.bytes() > maxBytes || entries > maxEntries)) {
+                return;
+            }
+            bytes += next.bytes();
             writes.add(queue.remove());
         }
     }
@@ -40,6 +46,15 @@ final class WriteBatch {
     /** How many writes, from the first on, are in the log. */
     int applied() {
         return applied;
+    }
+
+    /** The same without the parts of a write whose rest is not in the log yet. */
+    int appliedWhole() {
+        int whole = 0;
+        for (int i = 0; i < applied; i++) {
+            whole += writes.get(i).isPart() ? 0 : 1;
+        }
+        return whole;
     }
 
     /** Whether one of the writes that were passed to the log is a reset, which may have freed space. */

@@ -128,7 +128,18 @@ public final class WriteQueue {
     /** Moves the first writes to {@code batch}, unless they wait for space. */
     synchronized void fill(WriteBatch batch, long maxBytes) {
         if (shortage == null) {
-            batch.takeFrom(writes, maxBytes);
+            batch.takeFrom(writes, maxBytes, Integer.MAX_VALUE);
+        }
+    }
+
+    /** Like {@link #fill}, but takes only a part of a first write that exceeds one of the limits. */
+    synchronized void fillWithin(WriteBatch batch, long maxBytes, int maxEntries) {
+        if (shortage == null && !writes.isEmpty()) {
+            QueuedWrite part = writes.element().splitOff(maxBytes, maxEntries);
+            if (part != null) {
+                writes.addFirst(part);
+            }
+            batch.takeFrom(writes, maxBytes, maxEntries);
         }
     }
 
@@ -137,7 +148,7 @@ public final class WriteQueue {
      * passed to the log. Otherwise returns null.
      */
     synchronized @Nullable LogId takeCompaction(WriteBatch batch) {
-        if (!isCompactable(durableNumber + batch.applied())) {
+        if (!isCompactable(durableNumber + batch.appliedWhole())) {
             return null;
         }
         LogId taken = Objects.requireNonNull(compaction);
@@ -180,7 +191,7 @@ public final class WriteQueue {
      * log from now on.
      */
     void durable(WriteBatch batch) {
-        overlay.durable(advanceDurable(batch.applied()));
+        overlay.durable(advanceDurable(batch.appliedWhole()));
     }
 
     private synchronized long advanceDurable(int count) {

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -78,6 +79,32 @@ class BlockingLogStoreTest {
                         "append [10]",
                         "compact 10@3",
                         "sync");
+    }
+
+    @Test
+    void aLongWriteTakesSeveralSyncsAndCompletesWithTheLast() {
+        append(1);
+        append(2);
+        disk.runAll();
+        log.calls.clear();
+        List<LogEntry> entries = LongStream.rangeClosed(2, 20_000)
+                .mapToObj(BlockingLogStoreTest::entry)
+                .toList();
+        CompletionStage<Void> write = store.write(new LogWrite(new HardState(2, N1), 1, entries));
+        store.compact(entries.get(15_000).id());
+        log.space = 10_000;
+
+        disk.runAll();
+        assertThat(log.entries).hasSize(1 + 8192);
+        assertThat(write.toCompletableFuture()).isNotDone();
+        assertThat(store.read(1, 20_000, Long.MAX_VALUE)).isEqualTo(entries);
+
+        log.space = 20_000;
+        disk.passTime();
+        assertThat(write.toCompletableFuture()).isCompleted();
+        assertThat(log.entries.subList(1, log.entries.size())).isEqualTo(entries);
+        assertThat(log.calls.stream().map(call -> call.split(" ", 2)[0]).filter(call -> !call.equals("sync")))
+                .containsExactly("hardState", "truncateAfter", "append", "compact", "append", "append", "compact");
     }
 
     @Test

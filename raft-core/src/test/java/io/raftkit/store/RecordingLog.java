@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 
 /** Keeps entries in a list, and records the calls that change it. */
 final class RecordingLog implements BlockingLog {
@@ -23,6 +24,10 @@ final class RecordingLog implements BlockingLog {
     Runnable duringClose = () -> {};
     Runnable duringCompaction = () -> {};
     boolean failing;
+    Incarnation incarnation = new Incarnation(new UUID(1, 2));
+
+    /** Runs on the caller's thread. Gets whether the call is a sync, and the number of appended entries. */
+    BiConsumer<Boolean, Integer> duringWork = (isSync, appended) -> {};
 
     /** How many more entries there is space for. */
     int space = Integer.MAX_VALUE;
@@ -35,7 +40,7 @@ final class RecordingLog implements BlockingLog {
         if (failing) {
             throw new IOException("no file");
         }
-        return new RecoveredLog.Scan(new Incarnation(new UUID(1, 2)), LogId.ZERO).finish();
+        return new RecoveredLog.Scan(incarnation, LogId.ZERO).finish();
     }
 
     @Override
@@ -57,6 +62,7 @@ final class RecordingLog implements BlockingLog {
         space -= more.size();
         calls.add("append " + more.stream().map(LogEntry::index).toList());
         entries.addAll(more);
+        duringWork.accept(false, more.size());
     }
 
     @Override
@@ -99,6 +105,7 @@ final class RecordingLog implements BlockingLog {
     @Override
     public void sync() throws IOException {
         calls.add("sync");
+        duringWork.accept(true, 0);
         Runnable now = duringSync;
         duringSync = () -> {};
         CompletableFuture.runAsync(now).join();
