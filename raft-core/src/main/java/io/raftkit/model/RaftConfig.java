@@ -25,8 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param snapshotEntries number of applied entries after which a snapshot is taken; see also {@code snapshotGrowth}
  * @param snapshotLogBytes size of the applied entries after which a snapshot is taken
  * @param trailingEntries number of entries that are kept after a snapshot for slow followers. With the default,
- *     a standalone node with free disk space keeps more, up to the size of the snapshot, as long as their
- *     replay is probably faster than a restore
+ *     a node with free disk space keeps more, up to the size of the snapshot
  * @param trailingBytes maximum size of those entries
  * @param snapshotChunkBytes size of the pieces in which snapshots are sent
  * @param snapshotWindowBytes maximum number of bytes of a snapshot that a follower has requested and not yet received

@@ -25,6 +25,7 @@ import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
 import io.raftkit.runtime.node.PreStartServices;
 import io.raftkit.runtime.node.Thresholds;
+import io.raftkit.runtime.repair.ReplayShortcut;
 import io.raftkit.runtime.repair.Scrubber;
 import io.raftkit.runtime.repair.SnapshotRefetch;
 import io.raftkit.runtime.repair.StateRebuild;
@@ -80,6 +81,8 @@ interface NodeComponent extends StartedNode {
     StateRebuild rebuild();
 
     SnapshotRefetch refetch();
+
+    ReplayShortcut shortcut();
 
     ReplicaComparison comparison();
 

@@ -20,8 +20,6 @@ import io.raftkit.spi.LogWrite;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.Verifiable;
 import io.raftkit.spi.Verifier;
-import java.io.IOException;
-import java.io.InputStream;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,9 +50,9 @@ class LargeStateTest {
     private RaftConfig config = RaftConfig.DEFAULTS;
     private OptionalLong usableBytes = OptionalLong.of(10L << 30);
     private boolean isOnDisk;
+    private boolean isLogDurable;
     private long spareBytes = 10L << 30;
     private long commandNanos;
-    private long restoreNanos;
     private long callbackNanos;
 
     private final class Log extends OverridableLog {
@@ -69,6 +67,11 @@ class LargeStateTest {
         public RecoveredLog recover(Context context) {
             usableBytes.ifPresent(context.listener()::usable);
             return super.recover(context);
+        }
+
+        @Override
+        public boolean isDurable() {
+            return isLogDurable;
         }
     }
 
@@ -97,12 +100,6 @@ class LargeStateTest {
             spentNanos += commandNanos;
             return command.isEmpty() ? command : super.apply(context, command);
         }
-
-        @Override
-        public void restore(InputStream source) throws IOException {
-            spentNanos += restoreNanos;
-            super.restore(source);
-        }
     }
 
     private final class Volume implements Verifier, SnapshotRoom.Source {
@@ -118,7 +115,8 @@ class LargeStateTest {
     }
 
     private RaftNode start(String id) {
-        SnapshotStore memory = stores.computeIfAbsent(id, any -> new MemorySnapshotStore());
+        SnapshotStore memory = stores.computeIfAbsent(
+                id, any -> isLogDurable ? MemorySnapshotStore.treatedAsDurable() : new MemorySnapshotStore());
         SnapshotStore snapshots = (SnapshotStore) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {SnapshotStore.class, Verifiable.class},
@@ -209,120 +207,20 @@ class LargeStateTest {
                 .isEqualTo(isKept ? before : last - limit);
     }
 
-    @ParameterizedTest(name = "{0}")
-    @CsvSource(delimiter = '|', textBlock = """
-            # case                   | earlier | missed | microseconds | bytes sent a second | fetches
-            short replay             |       0 |  12000 |         1500 |          1000000000 | false
-            long replay              |       0 |  12000 |         1900 |          1000000000 | true
-            after many fast commands |   12000 |  12000 |         1900 |          1000000000 | true
-            slower transfer          |       0 |  12000 |         1900 |               30000 | false
-            """)
-    void aFollowerFetchesTheSnapshotInsteadOfALongReplay(
-            String name, int earlier, int missed, long micros, long sendRate, boolean fetches) {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void slowCommandsMakeASnapshotDueButSlowCallbacksDoNot(boolean areCallbacksSlow) {
+        isLogDurable = true;
         commandNanos = 1;
-        begin(RaftConfig.builder().trailingBytes(1 << 20).snapshotSendBytesPerSecond(sendRate), 900_000);
-        RaftNode follower = start("n3");
-        cluster.await(() -> follower.health().isReady());
-        proposeInTurns(earlier);
-        cluster.get(follower.readIndex());
-        long own = cluster.get(follower.snapshot()).index();
-        cluster.stop("n3");
-        commandNanos = 1000 * micros;
-        proposeInTurns(missed);
-        long last = snapshot().index();
+        long before = begin(RaftConfig.builder(), SIZE).index();
+        commandNanos = areCallbacksSlow ? 1 : 3_000_000;
+        callbackNanos = areCallbacksSlow ? 3_000_000 : 0;
 
-        RaftNode returned = start("n3");
-        cluster.await(() -> returned.status().lastApplied() >= last);
-
-        assertThat(cluster.leader().status().firstIndex() > own + 1).isEqualTo(fetches);
-        assertThat(returned.status().snapshotIndex() == last).isEqualTo(fetches);
-    }
-
-    /** A follower misses 12,000 commands of 1.9 ms each: 23 s of replay, and less than 1 MB of log. */
-    @ParameterizedTest(name = "{0}")
-    @CsvSource(delimiter = '|', textBlock = """
-            # case                               |   state | restored state | its seconds | isKept
-            short absence, no restore measured   | 4000000 |              0 |           0 | true
-            long absence, no restore measured    |  900000 |              0 |           0 | false
-            short absence, fast restore          | 4000000 |        4000000 |           1 | false
-            long absence, slow restore           |  900000 |         900000 |          30 | true
-            slow restore of a state that doubles |  900000 |         460000 |          15 | true
-            fast restore of a far smaller state  | 4000000 |           1000 |           0 | true
-            slow restore of a far smaller state  |  900000 |           1000 |           1 | false
-            """)
-    void theLogIsWeighedAgainstTheMeasuredRestore(String name, int state, int restored, int seconds, boolean isKept) {
-        commandNanos = 1;
-        begin(RaftConfig.builder().trailingBytes(1 << 20), 0);
-        if (restored > 0) {
-            propose(restored / 10, 10);
-            restoreNanos = Duration.ofSeconds(seconds).toNanos();
-            restartFromSnapshots();
-        }
-        propose((state - restored) / 10, 10);
-        long before = snapshot().index();
-        commandNanos = 1_900_000;
-        proposeInTurns(12_000);
-
-        snapshot();
-
-        assertThat(cluster.leader().status().firstIndex() <= before + 1).isEqualTo(isKept);
-    }
-
-    @Test
-    void aReplayOfMinutesIsNoShortAbsenceHoweverLargeTheState() {
-        commandNanos = 1;
-        begin(RaftConfig.builder().trailingBytes(1 << 20), 0);
-        propose(400_000, 10);
-        long before = snapshot().index();
-        commandNanos = 11_000_000;
-        proposeInTurns(12_000);
-
-        snapshot();
-
-        assertThat(cluster.leader().status().firstIndex()).isGreaterThan(before + 1);
-    }
-
-    private void restartFromSnapshots() {
-        List<String> running = List.of("n1", "n2");
-        running.forEach(id -> cluster.get(cluster.node(id).snapshot()));
-        running.forEach(cluster::stop);
-        running.forEach(this::start);
-        cluster.awaitLeaderOtherThan("n3");
-    }
-
-    @Test
-    void theCallbacksOfTheLeadersClientsDoNotCountAsReplay() {
-        commandNanos = 1;
-        long before =
-                begin(RaftConfig.builder().trailingBytes(1 << 20), 900_000).index();
-        callbackNanos = 1_900_000;
-        proposeInTurns(12_000);
-
-        snapshot();
-
-        assertThat(cluster.leader().status().firstIndex()).isLessThanOrEqualTo(before + 1);
-    }
-
-    @Test
-    void oneStallDoesNotCountAsALongReplay() {
-        commandNanos = 1;
-        begin(RaftConfig.builder().trailingBytes(1 << 20), 900_000);
-        long first = cluster.leader().status().lastApplied();
-        proposeInTurns(1000);
-        commandNanos = 60_000_000_000L;
-        propose(0, 1);
-        commandNanos = 1;
-        proposeInTurns(11_000);
-
-        snapshot();
-
-        assertThat(cluster.leader().status().firstIndex()).isLessThanOrEqualTo(first + 1);
-    }
-
-    private void proposeInTurns(int commands) {
-        for (int done = 0; done < commands; done += 500) {
+        for (int done = 0; done < 12_000; done += 500) {
             propose(0, 500);
         }
+
+        assertThat(cluster.leader().status().snapshotIndex() == before).isEqualTo(areCallbacksSlow);
     }
 
     @ParameterizedTest

@@ -8,8 +8,7 @@ import java.util.Deque;
 
 /**
  * Finds the index after which the applied log is at most {@code limit} bytes long, so that compaction can keep those
- * entries for followers that lag a little. Accurate to 1/64 of the limit. Used on the apply loop. Any other
- * cost that adds up, such as the time to apply the entries, may stand in for the bytes.
+ * entries for followers that lag a little. Accurate to 1/64 of the limit. Used on the apply loop.
  */
 final class TrailingLog {
     private static final int MARKS = 64;
