@@ -33,7 +33,12 @@ final class NamedAccess implements RaftAccess {
 
     @Override
     public CompletableFuture<List<Published>> events(long index) {
-        return NextEvents.after(index, address, all.sessions());
+        return events(index, List.of());
+    }
+
+    @Override
+    public CompletableFuture<List<Published>> events(long index, List<Bytes> prefixes) {
+        return NextEvents.after(index, prefixes, address, all.sessions());
     }
 
     @Override

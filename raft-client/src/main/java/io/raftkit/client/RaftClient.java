@@ -143,7 +143,12 @@ public final class RaftClient implements RaftAccess, AutoCloseable {
      */
     @Override
     public CompletableFuture<List<Published>> events(long index) {
-        return EventsCall.follow(calls, index, Frame.EVENTS_OF_FIRST);
+        return events(index, List.of());
+    }
+
+    @Override
+    public CompletableFuture<List<Published>> events(long index, List<Bytes> prefixes) {
+        return EventsCall.follow(calls, index, Frame.EVENTS_OF_FIRST, prefixes);
     }
 
     @Override

@@ -56,8 +56,13 @@ final class Tap implements RaftAccess {
 
     @Override
     public CompletableFuture<List<Published>> events(long index) {
+        return events(index, List.of());
+    }
+
+    @Override
+    public CompletableFuture<List<Published>> events(long index, List<Bytes> prefixes) {
         openEventRequests++;
-        return deliver(node.events(index), task -> eventDelivery.accept(task), (published, failure) -> {
+        return deliver(node.events(index, prefixes), task -> eventDelivery.accept(task), (published, failure) -> {
             openEventRequests--;
             if (failure == null) {
                 published.forEach(each -> each.events().forEach(event -> eventBytes += event.length()));

@@ -10,37 +10,47 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The next events of one state machine. Asks again if it gets only events of other state machines. */
+/**
+ * The next events of one state machine. If it gets only events of other state machines, it asks again; with prefixes,
+ * it returns the index that it has reached instead.
+ */
 public final class NextEvents extends RequestFuture<List<Published>> {
     /** Returns the content of an event, or null if it is of another state machine. */
     private final Function<Bytes, @Nullable Bytes> select;
 
+    private final EventFilter filter;
     private final SessionLink link;
     private volatile CompletableFuture<List<Published>> request = this;
 
-    private NextEvents(Function<Bytes, @Nullable Bytes> select, SessionLink link) {
+    private NextEvents(Function<Bytes, @Nullable Bytes> select, List<Bytes> prefixes, SessionLink link) {
         super(link::isOwnThread);
         this.select = select;
+        this.filter = EventFilter.of(prefixes);
         this.link = link;
         var unused = whenComplete((result, failure) -> request.cancel(false));
     }
 
     /** Waits for the events of the state machine at {@code address} after {@code index}. */
-    public static CompletableFuture<List<Published>> after(long index, MachinePrefix address, SessionLink link) {
-        NextEvents next = new NextEvents(event -> Events.at(address, event), link);
+    public static CompletableFuture<List<Published>> after(
+            long index, List<Bytes> prefixes, MachinePrefix address, SessionLink link) {
+        NextEvents next = new NextEvents(event -> Events.at(address, event), prefixes, link);
         next.follow(index);
         return next;
     }
 
-    /** Waits for the events of the first or only state machine after {@code index}. */
     public static CompletableFuture<List<Published>> after(long index, SessionLink link) {
-        NextEvents next = new NextEvents(Events::withoutName, link);
+        return after(index, List.of(), link);
+    }
+
+    /** Waits for the events of the first or only state machine after {@code index}. */
+    public static CompletableFuture<List<Published>> after(long index, List<Bytes> prefixes, SessionLink link) {
+        NextEvents next = new NextEvents(Events::withoutName, prefixes, link);
         next.follow(index);
         return next;
     }
 
     private void follow(long index) {
-        CompletableFuture<List<Published>> sent = link.eventsOfAll(index);
+        CompletableFuture<List<Published>> sent = link.eventsOfAll(index, filter.prefixes());
         request = sent;
         if (isDone()) {
             sent.cancel(false);
@@ -50,12 +60,13 @@ public final class NextEvents extends RequestFuture<List<Published>> {
                 completeExceptionally(failure);
                 return;
             }
+            long last = published.get(published.size() - 1).index();
             List<Published> own = published.stream()
                     .map(this::own)
-                    .filter(each -> !each.events().isEmpty())
+                    .filter(each -> !each.events().isEmpty() || (each.index() == last && !filter.isAll()))
                     .toList();
             if (own.isEmpty()) {
-                follow(published.get(published.size() - 1).index());
+                follow(last);
             } else {
                 complete(own);
             }

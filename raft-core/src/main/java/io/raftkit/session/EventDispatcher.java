@@ -2,6 +2,7 @@ package io.raftkit.session;
 
 import io.raftkit.error.EventsDroppedException;
 import io.raftkit.error.ResultTooLongException;
+import io.raftkit.machines.EventFilter;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Published;
 import io.raftkit.phrases.Causes;
@@ -16,7 +17,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A request for the events after index 7 also serves a subscription at 9, which skips the events up to 9. A
  * subscription at 5, for instance one whose state arrived late, gets a second cursor, so that it holds up no other. As
  * soon as an answer for that cursor reaches index 7, the two cursors merge.
+ *
+ * <p>The highest cursor asks only for the prefixes of its subscriptions. The others ask for all events, because the
+ * answer that lets them merge must serve the subscriptions of both.
  */
 public final class EventDispatcher {
     /** An index, and the subscriptions that have all events up to it. */
@@ -63,21 +66,38 @@ public final class EventDispatcher {
         }
     }
 
-    /** A request for the events after an index. Completing {@code unwanted} cancels it. */
-    private record Request(Cursor cursor, long index, CompletableFuture<Void> unwanted) {
+    /** A request for the events after the index of a cursor. */
+    private static final class Request {
+        final Cursor cursor;
+        final long index;
+        final EventFilter filter;
+        final boolean isReplacement;
+        final CompletableFuture<Void> unwanted = new CompletableFuture<>();
+
+        Request(Cursor cursor, EventFilter filter, boolean isReplacement) {
+            this.cursor = cursor;
+            this.index = cursor.index;
+            this.filter = filter;
+            this.isReplacement = isReplacement;
+        }
+
         void cancel() {
             unwanted.complete(null);
         }
     }
 
+    /** {@code RaftAccess.events}. */
+    public interface Source {
+        CompletableFuture<List<Published>> events(long index, List<Bytes> prefixes);
+    }
+
     private final SessionLink link;
-    private final LongFunction<CompletableFuture<List<Published>>> source;
+    private final Source source;
 
     // Guarded by this object, which is never held while a request is sent or cancelled, or a subscriber is called.
     private final List<Cursor> cursors = new ArrayList<>();
 
-    /** {@code source} is {@code RaftAccess.events}. */
-    public EventDispatcher(SessionLink link, LongFunction<CompletableFuture<List<Published>>> source) {
+    public EventDispatcher(SessionLink link, Source source) {
         this.link = link;
         this.source = source;
     }
@@ -87,26 +107,46 @@ public final class EventDispatcher {
     }
 
     void add(Subscription subscription, long index) {
-        Cursor cursor = null;
+        Runnable next;
         synchronized (this) {
             if (subscription.isDone()) {
                 return;
             }
             subscription.index = index;
+            Cursor nearest = null;
             for (Cursor each : cursors) {
-                if (each.index <= index && (cursor == null || each.index > cursor.index)) {
-                    cursor = each;
+                if (each.index <= index && (nearest == null || each.index > nearest.index)) {
+                    nearest = each;
                 }
             }
-            if (cursor != null) {
-                cursor.add(subscription);
-                return;
-            }
-            cursor = new Cursor(index);
-            cursor.add(subscription);
-            cursors.add(cursor);
+            next = nearest == null ? open(subscription) : join(nearest, subscription);
         }
-        ask(cursor);
+        next.run();
+    }
+
+    private Runnable open(Subscription first) {
+        Cursor cursor = new Cursor(first.index);
+        cursor.add(first);
+        cursors.add(cursor);
+        return () -> ask(cursor);
+    }
+
+    /**
+     * Replaces a request that lacks a prefix. The second replacement in a row asks for all events, and so needs no
+     * third: otherwise a stream of new subscriptions could cancel each request before its answer arrives.
+     */
+    private Runnable join(Cursor cursor, Subscription subscription) {
+        cursor.add(subscription);
+        Request pending = cursor.request;
+        if (pending == null || subscription.prefixes().stream().allMatch(pending.filter::accepts)) {
+            return () -> {};
+        }
+        Request wider = new Request(cursor, pending.isReplacement ? EventFilter.ALL : filterOf(cursor), true);
+        cursor.request = wider;
+        return () -> {
+            pending.cancel();
+            send(wider);
+        };
     }
 
     void remove(Subscription subscription) {
@@ -138,10 +178,19 @@ public final class EventDispatcher {
             if (!cursors.contains(cursor)) {
                 return;
             }
-            request = new Request(cursor, cursor.index, new CompletableFuture<>());
+            request = new Request(cursor, filterOf(cursor), false);
             cursor.request = request;
         }
         send(request);
+    }
+
+    private EventFilter filterOf(Cursor cursor) {
+        for (Cursor other : cursors) {
+            if (other != cursor && other.index >= cursor.index) {
+                return EventFilter.ALL;
+            }
+        }
+        return EventFilter.of(cursor.byPrefix.keySet());
     }
 
     /**
@@ -149,7 +198,7 @@ public final class EventDispatcher {
      * the listeners of others, and a backlog would deepen its stack with each answer.
      */
     private void send(Request request) {
-        CompletableFuture<List<Published>> sent = source.apply(request.index);
+        CompletableFuture<List<Published>> sent = source.events(request.index, request.filter.prefixes());
         var unusedHook = request.unwanted.thenRun(() -> sent.cancel(false));
         AtomicBoolean isReadyAtOnce = new AtomicBoolean(true);
         var unused = sent.whenComplete((published, failure) -> {
@@ -168,12 +217,12 @@ public final class EventDispatcher {
         Cursor cursor = request.cursor;
         List<Request> overtaken;
         synchronized (this) {
-            if (!request.equals(cursor.request)) {
+            if (request != cursor.request) {
                 return;
             }
             cursor.request = null;
             cursor.index = published.get(published.size() - 1).index();
-            overtaken = mergeInto(cursor, request.index);
+            overtaken = request.filter.isAll() ? mergeInto(cursor, request.index) : List.of();
         }
         overtaken.forEach(Request::cancel);
         for (Published entry : published) {
@@ -199,7 +248,7 @@ public final class EventDispatcher {
 
     private synchronized List<Subscription> receivers(Cursor cursor, long index, Bytes event) {
         Map.Entry<Bytes, Set<Subscription>> nearest = cursor.byPrefix.floorEntry(event);
-        if (nearest == null || !startsWith(event, nearest.getKey())) {
+        if (nearest == null || !EventFilter.startsWith(event, nearest.getKey())) {
             return List.of();
         }
         List<Subscription> receivers = new ArrayList<>(nearest.getValue());
@@ -207,17 +256,12 @@ public final class EventDispatcher {
         return receivers;
     }
 
-    private static boolean startsWith(Bytes event, Bytes prefix) {
-        return event.length() >= prefix.length()
-                && event.slice(0, prefix.length()).equals(prefix);
-    }
-
     private void failed(Request request, Throwable failure) {
         Cursor cursor = request.cursor;
         boolean isTemporary = Subscription.isTemporary(failure);
         List<Subscription> affected;
         synchronized (this) {
-            if (!request.equals(cursor.request)) {
+            if (request != cursor.request) {
                 return;
             }
             cursor.request = null;

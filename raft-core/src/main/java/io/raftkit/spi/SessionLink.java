@@ -32,6 +32,11 @@ public interface SessionLink {
                         + " has no events of named state machines: delegate eventsOfAll to the SessionLink of a node"));
     }
 
+    /** Like {@link #eventsOfAll(long)}, but may leave out events, as {@code RaftAccess.events} with prefixes does. */
+    default CompletableFuture<List<Published>> eventsOfAll(long index, List<Bytes> prefixes) {
+        return eventsOfAll(index);
+    }
+
     /** The cluster that requests go to; {@link ClusterId#NONE} until it is known. */
     ClusterId cluster();
 

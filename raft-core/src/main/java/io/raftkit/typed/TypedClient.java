@@ -191,7 +191,7 @@ public final class TypedClient<C, Q, R> implements AutoCloseable {
 
     /**
      * Waits for the next events after {@code index}. To keep following, call this method again with the returned index.
-     * See {@link RaftAccess#events}.
+     * See {@link RaftAccess#events(long)}.
      *
      * <p>No event is skipped. If an entry has an event that the codec cannot decode, the entries before it are
      * delivered, and the next call fails with {@code IllegalArgumentException}.

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** An event such as {@code a7} has the prefix {@code a} and the index 7. A read of the state has the index 20. */
 class EventDispatcherTest {
-    private record Sent(long index, CompletableFuture<List<Published>> answer) {}
+    private record Sent(long index, List<Bytes> prefixes, CompletableFuture<List<Published>> answer) {}
 
     private final VirtualLoop loop = new VirtualLoop();
     private final List<Sent> sent = new ArrayList<>();
@@ -40,8 +40,8 @@ class EventDispatcherTest {
                     loop.execute(task);
                 }
             },
-            index -> {
-                Sent request = new Sent(index, server.apply(index));
+            (index, prefixes) -> {
+                Sent request = new Sent(index, prefixes, server.apply(index));
                 sent.add(request);
                 return request.answer();
             });
@@ -117,6 +117,63 @@ class EventDispatcherTest {
         assertThat(current).containsExactly("a11", "a12");
         assertThat(late).containsExactly("a5", "a10", "a11", "a12");
         assertThat(later).containsExactly("a10", "a11", "a12");
+    }
+
+    private List<String> prefixes(long index) {
+        return sent.stream()
+                .filter(each -> each.index() == index && !each.answer().isDone())
+                .flatMap(each -> each.prefixes().stream())
+                .map(Bytes::toUtf8)
+                .toList();
+    }
+
+    @Test
+    void newPrefixesReplaceARequestAtMostTwiceBeforeItsAnswer() {
+        follow("a", 5);
+        follow("a", 6);
+        assertThat(prefixes(5)).containsExactly("a");
+        Subscription leaving = subscribe("b", 6, event -> {});
+        assertThat(prefixes(5)).containsExactly("a", "b");
+        follow("c", 6);
+        follow("d", 6);
+        assertThat(prefixes(5)).containsExactly("");
+        assertThat(sent).hasSize(3);
+
+        leaving.cancel(false);
+        request(5).complete(List.of(new Published(9, List.of())));
+        assertThat(prefixes(9)).containsExactly("a", "c", "d");
+    }
+
+    @Test
+    void cursorThatCatchesUpAsksForAllEventsUntilItHasMerged() {
+        List<String> current = follow("a", 10);
+        follow("b", 3);
+        assertThat(prefixes(3)).containsExactly("");
+        request(3).complete(events("a11"));
+        assertThat(current).containsExactly("a11");
+        assertThat(pending()).containsExactly(11L);
+        assertThat(prefixes(11)).containsExactly("a", "b");
+    }
+
+    /** The first answer comes inside a callback, so that the cursor of {@code b} passes that of {@code a}. */
+    @Test
+    void answerForSomePrefixesServesNoOtherCursor() {
+        List<String> seen = new ArrayList<>();
+        var unused = subscribe("a", 10, event -> {
+            if (event.equals("a11")) {
+                request(9).complete(events("b12"));
+            }
+            seen.add(event);
+        });
+        follow("b", 9);
+        request(10).complete(events("a11"));
+        assertThat(prefixes(12)).containsExactly("b");
+
+        request(12).complete(events("b14"));
+        request(11).complete(events("b12", "a13", "b14"));
+
+        assertThat(seen).containsExactly("a11", "a13");
+        assertThat(pending()).containsExactly(14L);
     }
 
     /** The answer inside the callback stands for another thread. */

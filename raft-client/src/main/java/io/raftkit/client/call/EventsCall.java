@@ -4,6 +4,7 @@ import io.raftkit.client.protocol.Frame;
 import io.raftkit.client.protocol.Frame.Kind;
 import io.raftkit.error.EventsDroppedException;
 import io.raftkit.error.RaftException;
+import io.raftkit.machines.EventFilter;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Published;
 import java.time.Duration;
@@ -53,15 +54,22 @@ public final class EventsCall extends RetriedCall {
         watch.present = this;
     }
 
+    public static CompletableFuture<List<Published>> follow(Calls calls, long index, String whose) {
+        return follow(calls, index, whose, List.of());
+    }
+
     /**
      * Asks for the events after a log index. If the caller completes or cancels the future, the request is cancelled at
      * the server too.
      *
      * @param whose {@link Frame#EVENTS_OF_FIRST} or {@link Frame#EVENTS_OF_ALL}
      */
-    public static CompletableFuture<List<Published>> follow(Calls calls, long index, String whose) {
+    public static CompletableFuture<List<Published>> follow(
+            Calls calls, long index, String whose, List<Bytes> prefixes) {
         Watch watch = new Watch(calls.newAnswer());
-        new EventsCall(calls, new Frame(Kind.EVENTS, 0, index, whose, Bytes.EMPTY), watch, 1, null).send();
+        Frame request =
+                new Frame(Kind.EVENTS, 0, index, whose, EventFilter.of(prefixes).encode());
+        new EventsCall(calls, request, watch, 1, null).send();
         var unused = watch.answer.whenComplete((events, failure) -> {
             if (watch.present != null) {
                 calls.servers().schedule(Duration.ZERO, watch::cancel);

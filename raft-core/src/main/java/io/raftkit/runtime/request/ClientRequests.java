@@ -3,6 +3,7 @@ package io.raftkit.runtime.request;
 import io.raftkit.error.NodeStoppedException;
 import io.raftkit.error.NotLeaderException;
 import io.raftkit.error.RaftException;
+import io.raftkit.machines.EventFilter;
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
@@ -132,8 +133,13 @@ public final class ClientRequests {
 
     /** See {@code SessionLink.eventsOfAll}. */
     public CompletableFuture<List<Published>> events(long index) {
+        return events(index, EventFilter.ALL);
+    }
+
+    /** Like {@link #events(long)}, but skips the events that the filter does not accept. */
+    public CompletableFuture<List<Published>> events(long index, EventFilter filter) {
         return submit(started -> {
-            CompletableFuture<List<Published>> next = serving(started).events().after(index);
+            CompletableFuture<List<Published>> next = serving(started).events().after(index, filter);
             new CursorCheck(started, index, next, settings.config().heartbeatInterval()).run();
             return next;
         });
