@@ -194,8 +194,8 @@ public final class EventDispatcher {
     }
 
     /**
-     * An answer that is ready at once goes to another thread. This thread may be the application's, which must not run
-     * the listeners of others, and a backlog would deepen its stack with each answer.
+     * An answer that is ready at once goes to the thread that delivers all others. This thread may be the
+     * application's, which must not run the listeners of others, and a backlog would deepen its stack with each answer.
      */
     private void send(Request request) {
         CompletableFuture<List<Published>> sent = source.events(request.index, request.filter.prefixes());
@@ -205,7 +205,7 @@ public final class EventDispatcher {
             Runnable handle =
                     failure == null ? () -> answered(request, published) : () -> failed(request, Causes.of(failure));
             if (isReadyAtOnce.get()) {
-                link.executeApart(handle);
+                link.deliver(handle);
             } else {
                 handle.run();
             }

@@ -90,6 +90,11 @@ public interface SessionLink {
         task.run();
     }
 
+    /** Runs a task that calls listeners on the thread that delivers answers, after the answers that are due. */
+    default void deliver(Runnable task) {
+        executeApart(task);
+    }
+
     /** Whether the caller runs on a thread that delivers answers, and so must not wait. See {@link RequestFuture}. */
     default boolean isOwnThread() {
         return false;

@@ -36,7 +36,7 @@ class EventDispatcherTest {
                 }
 
                 @Override
-                public void executeApart(Runnable task) {
+                public void deliver(Runnable task) {
                     loop.execute(task);
                 }
             },
