@@ -7,6 +7,7 @@ import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Suffrage;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -45,7 +46,8 @@ final class Spares {
     /** The configuration that should follow the current one; an equal one if no change is due. */
     Configuration next(Predicate<Member> hasCaughtUp) {
         Configuration current = server.configuration();
-        List<Member> ready = candidates(0).stream().filter(hasCaughtUp).toList();
+        List<Member> ready = candidates(0);
+        ready.removeIf(hasCaughtUp.negate());
         Configuration next = current;
         if (ready.isEmpty()) {
             for (Member member : gone(0)) {
@@ -113,10 +115,8 @@ final class Spares {
         }
         List<Member> silent = members(member ->
                 policy.isSpare(member, current) && failureDetector.reaches(member.id(), policy.replaceAfter(), ahead));
-        return silent.stream()
-                .filter(spare -> holdsBackVersion(spare, silent)
-                        || failureDetector.reaches(spare.id(), KEEP_SILENT_SPARE, ahead))
-                .toList();
+        return members(spare -> silent.contains(spare)
+                && (holdsBackVersion(spare, silent) || failureDetector.reaches(spare.id(), KEEP_SILENT_SPARE, ahead)));
     }
 
     /**
@@ -138,6 +138,12 @@ final class Spares {
     }
 
     private List<Member> members(Predicate<Member> condition) {
-        return server.configuration().members().stream().filter(condition).toList();
+        List<Member> found = new ArrayList<>();
+        for (Member member : server.configuration().members()) { // not a stream: called at each heartbeat of each group
+            if (condition.test(member)) {
+                found.add(member);
+            }
+        }
+        return found;
     }
 }

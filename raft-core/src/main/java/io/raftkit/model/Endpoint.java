@@ -24,7 +24,17 @@ public record Endpoint(NodeId id, String address) {
     static boolean isAddress(String text) {
         return !text.isBlank()
                 && text.length() <= MAX_LENGTH
-                && !UNPRINTABLE.matcher(text).find();
+                && (isPrintableAscii(text) || !UNPRINTABLE.matcher(text).find());
+    }
+
+    /** Avoids a matcher for the usual address, which a client port checks ten times a second for each busy group. */
+    private static boolean isPrintableAscii(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) < ' ' || text.charAt(i) > '~') {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Text from another server, made safe for one line of a log or message. */

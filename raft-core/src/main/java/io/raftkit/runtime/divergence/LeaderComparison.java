@@ -13,10 +13,10 @@ import io.raftkit.phrases.Log;
 import io.raftkit.runtime.checksum.RunChecksums;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.state.Divergence;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,12 +91,13 @@ final class LeaderComparison {
 
     /** The differences that followers have acknowledged as their own, except those that are only suspected. */
     List<ReplicaDifference> differences() {
-        return followers.values().stream()
-                .filter(follower -> follower.isTold)
-                .map(follower -> follower.difference)
-                .filter(Objects::nonNull)
-                .filter(difference -> Divergence.isReported(difference))
-                .toList();
+        List<ReplicaDifference> told = new ArrayList<>();
+        for (Follower follower : followers.values()) {
+            if (follower.isTold && follower.difference != null && Divergence.isReported(follower.difference)) {
+                told.add(follower.difference);
+            }
+        }
+        return List.copyOf(told);
     }
 
     /** Compares a follower from the beginning again: it may have restarted, and applied the same entries anew. */

@@ -30,6 +30,7 @@ import io.raftkit.spi.EventLoop;
 import jakarta.inject.Inject;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +38,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -129,10 +129,14 @@ public final class ReplicaComparison {
      * any thread.
      */
     public List<ReplicaDifference> differences() {
-        return Stream.concat(
-                        Stream.ofNullable(ownDifference()).filter(own -> Divergence.isReported(own)),
-                        Stream.concat(ofFollowers.stream(), firstStates.differences().stream()))
-                .toList();
+        List<ReplicaDifference> all = new ArrayList<>();
+        ReplicaDifference own = ownDifference();
+        if (own != null && Divergence.isReported(own)) {
+            all.add(own);
+        }
+        all.addAll(ofFollowers);
+        all.addAll(firstStates.differences());
+        return List.copyOf(all);
     }
 
     /** Starts a round of checksum requests to the followers if one is due. On the raft loop, after each tick. */

@@ -53,11 +53,13 @@ public final class Gauges {
     private final HostHeartbeats beats;
     private final EventLoop clock;
     private final MemberRisks memberRisks;
-    private volatile Measured measured = new Measured(0, List.of(), List.of());
+    private volatile Measured measured = Measured.NONE;
     private volatile long uncommittedBytes;
 
-    /** The followers as measured at the time {@code at}, and those of them that relied on host heartbeats then. */
-    private record Measured(long at, List<Follower> followers, List<NodeId> quiet) {}
+    /** The followers at the time {@code at}, as the core knew them and as gauges. */
+    private record Measured(long at, List<RaftCore.Replica> replicas, List<Follower> followers) {
+        static final Measured NONE = new Measured(0, List.of(), List.of());
+    }
 
     @Inject
     Gauges(
@@ -106,13 +108,12 @@ public final class Gauges {
         uncommittedBytes = core.uncommittedBytes();
         List<RaftCore.Replica> replicas = core.followers();
         memberRisks.measure(status.configuration().levels(), replicas, now);
-        measured = new Measured(
-                now,
-                replicas.stream().map(each -> follower(each, lastIndex, now)).toList(),
-                replicas.stream()
-                        .filter(RaftCore.Replica::isQuiet)
-                        .map(RaftCore.Replica::id)
-                        .toList());
+        measured =
+                replicas.isEmpty() ? Measured.NONE : new Measured(now, replicas, followers(replicas, lastIndex, now));
+    }
+
+    private List<Follower> followers(List<RaftCore.Replica> replicas, long lastIndex, long now) {
+        return replicas.stream().map(each -> follower(each, lastIndex, now)).toList();
     }
 
     /**
@@ -131,7 +132,8 @@ public final class Gauges {
     private Follower aged(Follower follower, Measured last, long now) {
         long age = now - last.at();
         long silence = follower.silence().toNanos() + age;
-        if (last.quiet().contains(follower.id())) {
+        if (last.replicas().stream()
+                .anyMatch(each -> each.isQuiet() && each.id().equals(follower.id()))) {
             silence = Math.min(silence, Math.max(0, beats.silence(follower.id(), now)));
         }
         return new Follower(

@@ -72,13 +72,15 @@ public final class MemberRisks {
      */
     void measure(Levels inUse, List<RaftCore.Replica> followers, long now) {
         long limit = timeouts(TIMEOUTS_UNTIL_GONE).toNanos();
-        withHungDisk = followers.stream()
-                .filter(each -> each.hungNanos() >= limit && each.silentNanos() < limit)
-                .toList();
+        List<RaftCore.Replica> hung = new ArrayList<>();
         Levels highest = settings.levels();
         for (RaftCore.Replica follower : followers) {
+            if (follower.hungNanos() >= limit && follower.silentNanos() < limit) {
+                hung.add(follower);
+            }
             highest = highest.highest(follower.levels());
         }
+        withHungDisk = List.copyOf(hung);
         if (followers.isEmpty() || inUse.covers(highest)) {
             hold = null;
             return;
@@ -223,6 +225,6 @@ public final class MemberRisks {
     }
 
     private Duration timeouts(int count) {
-        return settings.config().electionTimeout().multipliedBy(count);
+        return Duration.ofNanos(settings.config().electionTimeout().toNanos() * count); // multipliedBy uses BigDecimal
     }
 }
