@@ -60,6 +60,7 @@ final class PerformanceTables {
         tables.put("state", state());
         tables.put("served", served());
         tables.put("groups", groups());
+        tables.put("lock", lock());
         tables.put("latency", latency());
         tables.put("snapshots", snapshots());
         tables.put("readme", readme());
@@ -236,9 +237,16 @@ final class PerformanceTables {
 
     private TextTable groups() {
         return new TextTable()
-                .row("100 busy groups", "writes/s", "p99 ms", "CPU µs")
-                .row(costs("1024 concurrent", of("groups").at(1024)))
-                .row(costs("8192 concurrent", of("groups").at(8192)));
+                .row("load", "writes/s", "p99 ms", "CPU µs")
+                .row(costs("100 groups, 1024 concurrent", of("groups").at(1024)))
+                .row(costs("100 groups, 8192 concurrent", of("groups").at(8192)))
+                .row(costs("1,000 groups, 256 concurrent", of("active").at(256)));
+    }
+
+    private TextTable lock() {
+        return new TextTable()
+                .row("one lock", "handovers/s", "p99 ms", "CPU µs: leader", "follower", "clients")
+                .row(byRole("64 clients", of("lock").at(64)));
     }
 
     private static List<String> costs(String name, Figures own) {

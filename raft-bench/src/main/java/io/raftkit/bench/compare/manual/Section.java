@@ -67,10 +67,12 @@ public record Section(String name, String command, String brief, List<String> co
                     "groups",
                     "raftkit",
                     "compare --groups 100 --outstanding 1024,8192 --heap 4g --warmup 70s --window 3s"),
+            turns("active", "raftkit", "compare --groups 1000 --outstanding 256 --heap 4g --warmup 70s --window 3s"),
             once(
                     "idle",
                     "groups --groups 1000 --settle 20s --window 10s",
                     "groups --groups 20 --settle 1s --window 1s --heap 512m"),
+            turns("lock", "raftkit-lock", "compare --clients 64 --outstanding 64 --heap 1g --warmup 60s --window 3s"),
             once("snapshots", "snapshot-under-load 256 16", "snapshot-under-load 16 16 --brief"),
             once("transport", "transport 9 64", "transport 1 64 --brief"));
 

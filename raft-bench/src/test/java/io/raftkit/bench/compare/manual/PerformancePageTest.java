@@ -110,7 +110,8 @@ class PerformancePageTest {
         List<Scenario> scenarios = switch (command) {
             case "latency" -> List.of(base.withOutstanding(1024), base.withRate(5, 50), base.withRate(8, 80));
             case "servers" -> List.of(base, base.withWorkload("linearizable"));
-            default -> Stream.of(1, 64, 1024, 8192).map(base::withOutstanding).toList();
+            default ->
+                Stream.of(1, 64, 256, 1024, 8192).map(base::withOutstanding).toList();
         };
         for (Scenario scenario : scenarios) {
             for (int window = 1; window <= windows; window++) {
@@ -140,7 +141,7 @@ class PerformancePageTest {
         assertThat(page)
                 .doesNotContainIgnoringCase("not measured")
                 .contains("| hash map, 64 clients | 30,000 (27,000-33,000) | 23 | 31 | 12 | 44 | 0.75 |")
-                .contains("| 10,000,000 | 40,000 (36,000-44,000) | 23 | 31 | 12 | 44 | 8 |")
+                .contains("| 10,000,000 | 40,000 (36,000-44,000) | 23 | 31 | 12 | 44 | 10 |")
                 .contains("| 80 % | 20,000 (18,000-22,000) | 21 | 23 | 24 |", "**Release:** RaftKit 7.0.")
                 .contains("- **Peers:** jraft-rpc 1.0; jraft-defaults 1.0; jraft 1.0; microraft 1.0;", "; etcd 1.0;")
                 .contains("- `jraft`: settings of jraft", "| **relative to the best peer** | 2.4 |")
@@ -148,14 +149,16 @@ class PerformancePageTest {
                         "| 1024 | 64, with values of 64 KiB |",
                         "| `microraft` |" + " 40,000 (36,000-44,000) |".repeat(3) + " |\n")
                 .contains("| `jraft` |" + " 50,000 (45,000-55,000) |".repeat(4), "--value 65536")
-                .contains("| 8192 concurrent | 120,000 (110,000-130,000) | 23 | 9.0 |")
+                .contains("| 100 groups, 8192 concurrent | 120,000 (110,000-130,000) | 23 | 9.0 |")
+                .contains("| 1,000 groups, 256 concurrent | 120,000 (110,000-130,000) | 23 | 9.0 |")
+                .contains("| 64 clients | 40,000 (36,000-44,000) | 23 | 31 | 12 | 44 |")
                 .contains("| 2,000 (1,900-2,100) |", "\n| killed | 10 | 210 |", "--side-by-side --windows 3 --rounds 2")
                 .contains(
                         "| RaftKit, put | 60,000 (54,000-66,000) | 23 | 55 | 1.5 |",
                         "servers --warmup 60s --window 3s`")
                 .contains("| etcd, get | 40,000 (36,000-44,000) | 23 | 55 | |")
                 .contains("| RocksDB | 100,000 (72,000-140,000) | 2.0 | 23 |");
-        assertThat(page.lines().count()).isLessThanOrEqualTo(236);
+        assertThat(page.lines().count()).isLessThanOrEqualTo(248);
         assertThat(Files.readString(root.resolve("README.md")))
                 .startsWith("before\n<!-- figures -->\n")
                 .contains("---:|\n| the tutorial's bank: one remote client, 1024 concurrent | 40,000/s, p99 23 ms |")
