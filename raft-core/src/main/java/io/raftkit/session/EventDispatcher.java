@@ -202,12 +202,12 @@ public final class EventDispatcher {
         var unusedHook = request.unwanted.thenRun(() -> sent.cancel(false));
         AtomicBoolean isReadyAtOnce = new AtomicBoolean(true);
         var unused = sent.whenComplete((published, failure) -> {
-            Runnable handle =
-                    failure == null ? () -> answered(request, published) : () -> failed(request, Causes.of(failure));
-            if (isReadyAtOnce.get()) {
-                link.deliver(handle);
+            if (failure != null) {
+                failed(request, Causes.of(failure));
+            } else if (isReadyAtOnce.get()) {
+                link.deliver(() -> answered(request, published));
             } else {
-                handle.run();
+                answered(request, published);
             }
         });
         isReadyAtOnce.set(false);

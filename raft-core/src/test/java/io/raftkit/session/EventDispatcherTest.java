@@ -252,6 +252,13 @@ class EventDispatcherTest {
         assertThat(seen).containsExactly("a6");
     }
 
+    /** The thread that delivers answers may hang, and a lock holder must then learn that it gets no events. */
+    @Test
+    void refusalIsReportedWithoutTheThreadThatDeliversAnswers() {
+        server = index -> CompletableFuture.failedFuture(new UnreachableException("the node hangs"));
+        assertThat(follow("a", 5)).containsExactly("retry");
+    }
+
     @Test
     void subscriptionThatEndsDuringADeliveryGetsNoMoreAndLeavesNoRequest() {
         List<String> seen = new ArrayList<>();
