@@ -10,6 +10,7 @@
  *                       ├ CallerLocks      finds the deadlock of a bulk load under a lock
  *                       ├ RetransmissionTimer
  *                       └ Deadlines ─▶ Handle ─▶ OutcomeQuery
+ *   Subscription ─▶ EventDispatcher        follow the events of a state machine; they need no session
  * </pre>
  *
  * <p>All requests and timers go through a {@link io.raftkit.spi.SessionLink}, so the same code runs in a node, in a

@@ -68,7 +68,15 @@ public final class Boundaries {
             Map.entry(
                     "raft-transport-netty",
                     Set.of("deployment.Lineage", "libraries.DirectMemory", "libraries.Library", "phrases.*")),
-            Map.entry("raft-coordination", Set.of("phrases.*", "session.LeaderAwareLink", "shapes.StoredScope")),
+            Map.entry(
+                    "raft-coordination",
+                    Set.of(
+                            "phrases.*",
+                            "session.EventDispatcher",
+                            "session.LeaderAwareLink",
+                            "session.SessionRequest",
+                            "session.Subscription",
+                            "shapes.StoredScope")),
             Map.entry(
                     "raft-storage-mapdb",
                     Set.of(
@@ -90,6 +98,7 @@ public final class Boundaries {
                             "deployment.*",
                             "phrases.*",
                             "libraries.DirectMemory",
+                            "machines.EventFilter",
                             "session.Bottleneck",
                             "runtime.Entrance",
                             "runtime.request.IndexedAnswer",
