@@ -132,6 +132,12 @@ class ClientPortIT {
             assertThat(contents(get(client.events(0)))).containsExactly(Bytes.utf8("x"));
             assertThat(contents(get(client.machine("a").events(0)))).containsExactly(Bytes.utf8("x"));
             assertThat(contents(get(client.machine("b").events(0)))).containsExactly(Bytes.utf8("y"));
+
+            get(get(Session.open(client.machine("b"))).propose(Bytes.utf8("zb")));
+            write(client, "za");
+            List<Bytes> z = List.of(Bytes.utf8("z"));
+            assertThat(contents(get(client.events(0, z)))).containsExactly(Bytes.utf8("za"));
+            assertThat(contents(get(client.machine("b").events(0, z)))).containsExactly(Bytes.utf8("zb"));
         }
     }
 

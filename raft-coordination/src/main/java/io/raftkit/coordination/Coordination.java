@@ -56,10 +56,10 @@ import org.jspecify.annotations.Nullable;
  * Futures complete, and map listeners run, on the thread that delivers answers:
  * there, a blocking method throws {@link IllegalStateException}, and so do {@code get} and {@code join}.
  *
- * <p>A session holds or waits for at most 100,000 locks, and a cluster has at most 100,000 leases. Every process
- * receives an event for each release and each change of a map, once for all its listeners. Plan for this traffic if you
- * have hundreds of processes. While it holds or waits for locks, a process also checks which locks it holds three times
- * per session timeout. Leader tasks and callbacks of {@code lost()} may block.
+ * <p>A session holds or waits for at most 100,000 locks, and a cluster has at most 100,000 leases. A process receives
+ * the events of its own locks, of the maps that it listens to, and of all leases if it uses any. While it holds or
+ * waits for locks, it also checks which locks it holds three times per session timeout. Leader tasks and callbacks of
+ * {@code lost()} may block.
  */
 public final class Coordination implements AutoCloseable {
     private static final Duration DEFAULT_SESSION_TIMEOUT = Duration.ofSeconds(10);

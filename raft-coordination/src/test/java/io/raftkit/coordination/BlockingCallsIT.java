@@ -74,6 +74,28 @@ class BlockingCallsIT {
         }
     }
 
+    /** The map has changed when the listener asks for events, so the answer is ready at once. */
+    @Test
+    void listenerCannotWaitInABacklogOfEventsEither() {
+        try (TestCluster<?> cluster = TestCluster.start(1, Coordination::stateMachine)) {
+            CompletableFuture<Runnable> firstValues = new CompletableFuture<>();
+            Tap tap = new Tap(cluster.leader());
+            tap.mapDelivery = firstValues::complete;
+            try (Coordination coordination = Coordination.on(tap)) {
+                ReplicatedMap<String> map = coordination.map("m", Codec.TEXT);
+                CompletableFuture<Void> refused = new CompletableFuture<>();
+                map.listen((key, value) -> {
+                    Failures.passOn(refused, () -> assertRefused(() -> map.get("x")));
+                    refused.complete(null);
+                });
+                Runnable delivery = firstValues.join();
+                map.put("x", "1");
+                delivery.run();
+                assertThat(refused).succeedsWithin(Duration.ofMinutes(1));
+            }
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void closeInAListenerReleasesTheLocksAfterTheTaskOfALeader(boolean leads) throws Exception {

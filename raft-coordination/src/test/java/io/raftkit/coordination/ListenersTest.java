@@ -53,7 +53,7 @@ class ListenersTest {
     }
 
     @Test
-    void processReceivesEachEventOnceForAllItsListenersLocksAndLeases() {
+    void processReceivesOnlyItsOwnEventsOnceForAllItsListenersLocksAndLeases() {
         List<List<String>> seen = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             seen.add(listen(i % 2 == 0 ? "a" : "a" + i));
@@ -65,16 +65,30 @@ class ListenersTest {
         machines.pass(SECOND);
         assertThat(tap.openEventRequests).isEqualTo(1);
 
+        put("other", "1"); // ends the request for all events that followed the new listeners
+        tap.eventBytes = 0;
         put("other", "v".repeat(10_000));
         put("a", "2");
         held.close();
         machines.pass(SECOND);
 
-        assertThat(tap.eventBytes).isBetween(10_000L, 11_000L);
+        assertThat(tap.eventBytes).isBetween(1L, 60L);
         assertThat(waiting).isCompleted();
         for (int i = 0; i < 20; i++) {
             assertThat(seen.get(i)).isEqualTo(i % 2 == 0 ? List.of("1", "2") : List.of());
         }
+    }
+
+    @Test
+    void processWithMoreMapsThanARequestCanNameHearsAllOfThem() {
+        List<String> seen = new ArrayList<>();
+        for (int i = 0; i < 200; i++) {
+            listening.map("m" + i, Codec.TEXT).listen((key, value) -> seen.add(value.orElse("")));
+        }
+        machines.pass(SECOND);
+        List.of("m0", "other", "m199", "m20").forEach(map -> put(map, map));
+        assertThat(seen).containsExactly("m0", "m199", "m20");
+        assertThat(tap.openEventRequests).isEqualTo(1);
     }
 
     @Test

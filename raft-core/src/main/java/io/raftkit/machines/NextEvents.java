@@ -38,10 +38,6 @@ public final class NextEvents extends RequestFuture<List<Published>> {
         return next;
     }
 
-    public static CompletableFuture<List<Published>> after(long index, SessionLink link) {
-        return after(index, List.of(), link);
-    }
-
     /** Waits for the events of the first or only state machine after {@code index}. */
     public static CompletableFuture<List<Published>> after(long index, List<Bytes> prefixes, SessionLink link) {
         NextEvents next = new NextEvents(Events::withoutName, prefixes, link);

@@ -54,10 +54,6 @@ public final class EventsCall extends RetriedCall {
         watch.present = this;
     }
 
-    public static CompletableFuture<List<Published>> follow(Calls calls, long index, String whose) {
-        return follow(calls, index, whose, List.of());
-    }
-
     /**
      * Asks for the events after a log index. If the caller completes or cancels the future, the request is cancelled at
      * the server too.

@@ -132,12 +132,8 @@ public final class ClientRequests {
     }
 
     /** See {@code SessionLink.eventsOfAll}. */
-    public CompletableFuture<List<Published>> events(long index) {
-        return events(index, EventFilter.ALL);
-    }
-
-    /** Like {@link #events(long)}, but skips the events that the filter does not accept. */
-    public CompletableFuture<List<Published>> events(long index, EventFilter filter) {
+    public CompletableFuture<List<Published>> events(long index, List<Bytes> prefixes) {
+        EventFilter filter = EventFilter.of(prefixes);
         return submit(started -> {
             CompletableFuture<List<Published>> next = serving(started).events().after(index, filter);
             new CursorCheck(started, index, next, settings.config().heartbeatInterval()).run();

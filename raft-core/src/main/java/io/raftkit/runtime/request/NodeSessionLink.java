@@ -60,7 +60,12 @@ public final class NodeSessionLink implements SessionLink, SessionOpenLimiter.Ow
 
     @Override
     public CompletableFuture<List<Published>> eventsOfAll(long index) {
-        return requests.events(index);
+        return eventsOfAll(index, List.of());
+    }
+
+    @Override
+    public CompletableFuture<List<Published>> eventsOfAll(long index, List<Bytes> prefixes) {
+        return requests.events(index, prefixes);
     }
 
     @Override
@@ -86,6 +91,11 @@ public final class NodeSessionLink implements SessionLink, SessionOpenLimiter.Ow
     @Override
     public void executeApart(Runnable task) {
         bulk().executeApart(task);
+    }
+
+    @Override
+    public void deliver(Runnable task) {
+        node.get().loops().apply().execute(lifecycle.guard(task));
     }
 
     @Override
