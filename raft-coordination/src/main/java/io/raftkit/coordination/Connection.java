@@ -1,5 +1,6 @@
 package io.raftkit.coordination;
 
+import io.raftkit.RaftAccess;
 import io.raftkit.Session;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.OverloadedException;
@@ -8,6 +9,7 @@ import io.raftkit.error.UndecidedException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClockReading;
 import io.raftkit.phrases.Causes;
+import io.raftkit.session.EventDispatcher;
 import io.raftkit.spi.RequestFuture;
 import io.raftkit.spi.SessionLink;
 import java.time.Duration;
@@ -117,16 +119,16 @@ final class Connection {
      */
     private volatile boolean isEnded;
 
-    private Connection(SharedEvents access, Session session, Duration sessionTimeout) {
+    private Connection(RaftAccess access, EventDispatcher events, Session session, Duration sessionTimeout) {
         this.link = access.sessions();
         this.session = session;
         this.watchedAt = link.clocks();
         this.sessionTimeout = sessionTimeout;
-        this.grants = new GrantWatch(access, session, sessionTimeout, this);
+        this.grants = new GrantWatch(access, events, session, sessionTimeout, this);
     }
 
-    static Connection begin(SharedEvents access, Session session, Duration sessionTimeout) {
-        Connection connection = new Connection(access, session, sessionTimeout);
+    static Connection begin(RaftAccess access, EventDispatcher events, Session session, Duration sessionTimeout) {
+        Connection connection = new Connection(access, events, session, sessionTimeout);
         connection.grants.begin();
         var unused = session.ended().thenRun(connection::ended);
         return connection;

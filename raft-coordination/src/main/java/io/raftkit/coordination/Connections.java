@@ -6,6 +6,7 @@ import io.raftkit.error.NodeStoppedException;
 import io.raftkit.error.OverloadedException;
 import io.raftkit.error.RaftException;
 import io.raftkit.phrases.Causes;
+import io.raftkit.session.EventDispatcher;
 import io.raftkit.spi.SessionLink;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -36,7 +37,7 @@ final class Connections {
     record Request(CompletableFuture<?> answer, int bytes, boolean waits, Consumer<Connection> send) {}
 
     private final RaftAccess access;
-    private final SharedEvents events;
+    private final EventDispatcher events;
     private final Duration sessionTimeout;
 
     // Guarded by this object, which is never held while a request is sent or completed.
@@ -54,7 +55,7 @@ final class Connections {
     /** Whether a thread is draining the queue. New requests must not overtake the request that it is sending. */
     private boolean isAdvancing;
 
-    Connections(RaftAccess access, SharedEvents events, Duration sessionTimeout) {
+    Connections(RaftAccess access, EventDispatcher events, Duration sessionTimeout) {
         this.access = access;
         this.events = events;
         this.sessionTimeout = sessionTimeout;
@@ -172,7 +173,7 @@ final class Connections {
     }
 
     private void opened(Session session) {
-        Connection begun = Connection.begin(events, session, sessionTimeout);
+        Connection begun = Connection.begin(access, events, session, sessionTimeout);
         synchronized (this) {
             if (!isClosed) {
                 present = begun;

@@ -12,6 +12,7 @@ import io.raftkit.phrases.Durations;
 import io.raftkit.phrases.Log;
 import io.raftkit.server.RaftServer;
 import io.raftkit.server.RaftServerBuilder;
+import io.raftkit.session.EventDispatcher;
 import io.raftkit.spi.RequestFuture;
 import io.raftkit.spi.SessionLink;
 import io.raftkit.spi.StateMachine;
@@ -74,7 +75,7 @@ public final class Coordination implements AutoCloseable {
 
     final LeaseHolders holders = new LeaseHolders();
     private final RaftAccess access;
-    private final SharedEvents events;
+    private final EventDispatcher events;
     private final Duration sessionTimeout;
     private final @Nullable RaftServer server;
     private final Connections connections;
@@ -96,7 +97,7 @@ public final class Coordination implements AutoCloseable {
         this.access = access;
         this.server = server;
         this.sessionTimeout = sessionTimeout;
-        this.events = new SharedEvents(access);
+        this.events = new EventDispatcher(access.sessions(), access::events);
         this.connections = new Connections(access, events, sessionTimeout);
         this.expiry = new Expiry(this, access.sessions());
         this.leaseWatch = new LeaseWatch(this);
@@ -291,7 +292,7 @@ public final class Coordination implements AutoCloseable {
         return access;
     }
 
-    SharedEvents events() {
+    EventDispatcher events() {
         return events;
     }
 

@@ -5,7 +5,9 @@ import io.raftkit.RaftAccess;
 import io.raftkit.error.NodeStoppedException;
 import io.raftkit.model.Bytes;
 import io.raftkit.phrases.Log;
+import io.raftkit.session.EventDispatcher;
 import io.raftkit.session.Subscription;
+import io.raftkit.spi.SessionLink;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -20,7 +22,8 @@ final class EventSubscription {
     private static final Duration SHORTEST_PAUSE = Duration.ofMillis(200);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
 
-    private final SharedEvents events;
+    private final SessionLink link;
+    private final EventDispatcher dispatcher;
     private final Bytes query;
     private final Subscription.Subscriber subscriber;
     private final AtomicLong failures = new AtomicLong();
@@ -33,13 +36,14 @@ final class EventSubscription {
     /**
      * Creates a subscription that is not started yet.
      *
-     * @param access the {@link SharedEvents} of the coordination
      * @param query asks for a part of the state
      * @param state receives the answer
      * @param event receives each later event that changes this part
      */
-    EventSubscription(RaftAccess access, Bytes query, Consumer<Bytes> state, Consumer<Bytes> event) {
-        this.events = (SharedEvents) access;
+    EventSubscription(
+            RaftAccess access, EventDispatcher dispatcher, Bytes query, Consumer<Bytes> state, Consumer<Bytes> event) {
+        this.link = access.sessions();
+        this.dispatcher = dispatcher;
         this.query = query;
         this.subscriber = new Subscription.Subscriber(
                 () -> access.read(query, Consistency.LINEARIZABLE),
@@ -63,7 +67,7 @@ final class EventSubscription {
     }
 
     private Subscription subscribe() {
-        Subscription next = new Subscription(events.dispatcher(), subscriber);
+        Subscription next = new Subscription(dispatcher, subscriber);
         present = next;
         if (isClosed) {
             next.cancel(false);
@@ -86,7 +90,7 @@ final class EventSubscription {
         }
         Duration doubled = pause.isZero() ? SHORTEST_PAUSE : pause.multipliedBy(2);
         pause = doubled.compareTo(LONGEST_PAUSE) < 0 ? doubled : LONGEST_PAUSE;
-        events.sessions().schedule(pause, () -> events.sessions().executeApart(this::read));
+        link.schedule(pause, () -> link.executeApart(this::read));
     }
 
     private void recovered() {

@@ -11,6 +11,7 @@ import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
 import io.raftkit.phrases.Causes;
 import io.raftkit.phrases.Log;
+import io.raftkit.session.EventDispatcher;
 import io.raftkit.session.SessionRequest.KeepAlive;
 import io.raftkit.spi.SessionLink;
 import java.time.Duration;
@@ -71,14 +72,19 @@ final class GrantWatch {
     /** How many requests of {@link #events} had failed when the latest read ended. */
     private long knownFailures;
 
-    GrantWatch(RaftAccess access, Session session, Duration sessionTimeout, Connection connection) {
+    GrantWatch(
+            RaftAccess access,
+            EventDispatcher dispatcher,
+            Session session,
+            Duration sessionTimeout,
+            Connection connection) {
         this.access = access;
         this.link = access.sessions();
         this.session = session;
         this.connection = connection;
         this.interval = sessionTimeout.dividedBy(READS_PER_TIMEOUT);
         this.query = Messages.queryGrants(session.id());
-        this.events = new EventSubscription(access, query, this::takeState, this::takeEvent);
+        this.events = new EventSubscription(access, dispatcher, query, this::takeState, this::takeEvent);
     }
 
     void begin() {

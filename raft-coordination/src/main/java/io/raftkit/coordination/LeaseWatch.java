@@ -51,7 +51,11 @@ final class LeaseWatch {
             isStarted = true;
         }
         EventSubscription news = new EventSubscription(
-                coordination.events(), Messages.queryLeases(), this::heard, event -> heard(event.slice(1)));
+                coordination.access(),
+                coordination.events(),
+                Messages.queryLeases(),
+                this::heard,
+                event -> heard(event.slice(1)));
         var unusedHandle = coordination.subscribe(news);
         news.read();
     }
