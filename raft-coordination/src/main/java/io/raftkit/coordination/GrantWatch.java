@@ -69,8 +69,11 @@ final class GrantWatch {
     private boolean isScheduled;
     private boolean isClosed;
 
-    /** How many requests of {@link #events} had failed when the latest read ended. */
+    /** How many requests of {@link #events} had failed at the latest check. */
     private long knownFailures;
+
+    /** Whether one had failed since the check before. It holds for both reads of a check. */
+    private boolean areEventsFailing;
 
     GrantWatch(
             RaftAccess access,
@@ -133,6 +136,9 @@ final class GrantWatch {
             }
             isLate = unanswered > 0 && !isRefused;
             isRefused = false;
+            long failures = events.failures();
+            areEventsFailing = failures != knownFailures;
+            knownFailures = failures;
             givesUp = unanswered++ >= MAX_UNANSWERED;
             if (givesUp && !isDeaf) {
                 isDeaf = true;
@@ -175,7 +181,6 @@ final class GrantWatch {
     private void answered() {
         synchronized (this) {
             unanswered = 0;
-            knownFailures = events.failures();
             if (isDeaf) {
                 LOG.info("session {} can read the state of the cluster again, and takes locks", session.id());
             }
@@ -188,8 +193,7 @@ final class GrantWatch {
      * or no leader is reachable and the session is not being renewed either.
      */
     private synchronized void failed(Throwable cause, boolean isSessionSure) {
-        boolean isBusy = cause instanceof OverloadedException && events.failures() == knownFailures;
-        knownFailures = events.failures();
+        boolean isBusy = cause instanceof OverloadedException && !areEventsFailing;
         isRefused |= cause instanceof NotLeaderException;
         if (isBusy || (cause instanceof NotLeaderException && !isSessionSure)) {
             unanswered = 0;
