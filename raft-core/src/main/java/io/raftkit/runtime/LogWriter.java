@@ -97,8 +97,12 @@ final class LogWriter {
         return disk.isTightFor(offered.sizeBytes()) && !log.areAllWritesDurable();
     }
 
-    /** Passes on that the store has synced. A slow store does that many times before a long write is complete. */
-    void reportProgress() {
+    /**
+     * Follows the store after each turn: its repair, and its syncs. A slow store syncs many times before a long write is
+     * complete.
+     */
+    void followStore() {
+        disk.followRepair(core);
         if (disk.takeSync()) {
             core.logProgressed();
             probe.logProgressed();

@@ -26,7 +26,6 @@ final class LoopDuties {
     private final LeaderFitness fitness;
     private final Inbox inbox;
     private final NodeLog log;
-    private final LogWriter writer;
     private final Applier applier;
     private final Replicator replicator;
     private final Gauges gauges;
@@ -44,7 +43,6 @@ final class LoopDuties {
             LeaderFitness fitness,
             Inbox inbox,
             NodeLog log,
-            LogWriter writer,
             Applier applier,
             Replicator replicator,
             Gauges gauges,
@@ -59,7 +57,6 @@ final class LoopDuties {
         this.fitness = fitness;
         this.inbox = inbox;
         this.log = log;
-        this.writer = writer;
         this.applier = applier;
         this.replicator = replicator;
         this.gauges = gauges;
@@ -90,7 +87,6 @@ final class LoopDuties {
         NodeStatus latest = status.ofLastTurn();
         fitness.update(latest, raft.nanoTime());
         inbox.replicating(latest.isLeader() && latest.commitIndex() < latest.lastIndex());
-        writer.reportProgress();
         watch.writing(core.isWriting());
         if (core.isQuiet()) {
             gauges.measure(core, raft.nanoTime());
