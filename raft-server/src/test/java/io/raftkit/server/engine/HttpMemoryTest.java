@@ -37,6 +37,7 @@ class HttpMemoryTest {
     private static final int FIT = 8;
 
     private static final String GET = "GET /document HTTP/1.1\n\n";
+    private static final String POST = "POST /document HTTP/1.1\n\n";
     private static final String CHUNKED = "PUT /document HTTP/1.1\nTransfer-Encoding: chunked\n\n";
 
     private long now;
@@ -169,6 +170,23 @@ class HttpMemoryTest {
         assertThat(ask("GET /document HTTP/1.1\nIf-None-Match: *\n\n").outcome())
                 .isEqualTo("304");
         assertThat(ask(GET).outcome()).isEqualTo("503");
+    }
+
+    @Test
+    void slowReadersCostNoWriteItsAnswer() {
+        ask(30, GET);
+
+        for (int round = 0; round < 2; round++) {
+            assertThat(ask(FIT / 4, POST)).extracting(Client::outcome).containsOnly("200 " + LONG);
+        }
+    }
+
+    @Test
+    void aWriteWhoseAnswerDoesNotFitIsNotReportedAsRefused() {
+        List<String> outcomes = ask(30, POST).stream().map(Client::outcome).toList();
+
+        assertThat(outcomes.subList(0, FIT)).containsOnly("200 " + LONG);
+        assertThat(outcomes.subList(FIT, 30)).containsOnly("500");
     }
 
     @Test
