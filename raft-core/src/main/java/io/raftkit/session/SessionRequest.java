@@ -134,6 +134,11 @@ public sealed interface SessionRequest {
                 && encoded.longAt(1 + 2 * Long.BYTES) == RENEWAL;
     }
 
+    /** Whether an encoded request is a {@link KeepAlive}, but no renewal. Release 0.9.0 sends only these. */
+    static boolean isOrderedKeepAlive(Bytes encoded) {
+        return !encoded.isEmpty() && encoded.at(0) == KEEP_ALIVE && !renews(encoded);
+    }
+
     /** The sessions that the request in an entry may end. */
     static List<Long> endedBy(LogEntry entry) {
         Bytes encoded = entry.payload();

@@ -234,6 +234,10 @@ public final class PendingProposals {
 
     /** Proposes to end sessions, without awaiting the result. If that is refused at once, it is only logged. */
     public void expire(SessionRequest.Expire request) {
+        proposeAtOnce(request);
+    }
+
+    private void proposeAtOnce(SessionRequest request) {
         try {
             inbox.offer(open(request.encode(), true, Proposal.UNCHECKED, new Result(isOwnThread)));
         } catch (RaftException e) {
@@ -249,8 +253,20 @@ public final class PendingProposals {
     /** Proposes a command of a client, which is also told the index. */
     CompletableFuture<Applied> apply(Bytes command, boolean isOfSession, int checkedBy) {
         ResultWithIndex answer = new ResultWithIndex(isOwnThread);
-        shedder.offer(open(command, isOfSession, checkedBy, answer));
+        offer(open(command, isOfSession, checkedBy, answer));
         return answer;
+    }
+
+    /**
+     * Returns whether the proposal was admitted at once. An ordered keep-alive waits behind its session's commands,
+     * possibly for longer than the session's timeout, so this node renews the session meanwhile.
+     */
+    private boolean offer(Proposal proposal) {
+        boolean isAdmitted = shedder.offer(proposal);
+        if (!isAdmitted && proposal.isOfSession() && SessionRequest.isOrderedKeepAlive(proposal.command())) {
+            proposeAtOnce(SessionRequest.KeepAlive.renewal(SessionRequest.sessionOf(proposal.command()), 0));
+        }
+        return isAdmitted;
     }
 
     Proposal open(Bytes command, boolean isOfSession, int checkedBy, Answer<?> answer) {
@@ -310,7 +326,7 @@ public final class PendingProposals {
             } else if (availability.isLeaderWithFullDisk()) {
                 decide(proposal.id(), Outcome.DISK_FULL, 0, Bytes.EMPTY, null);
             } else if (inbox.hasRoomFor(proposal)) {
-                isAnyHeld |= !shedder.offer(proposal);
+                isAnyHeld |= !offer(proposal);
             } else {
                 isAnyHeld = true;
                 decide(proposal.id(), Outcome.OVERLOADED, 0, Bytes.EMPTY, null);
