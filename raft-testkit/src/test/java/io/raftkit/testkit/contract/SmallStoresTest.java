@@ -13,7 +13,9 @@ import io.raftkit.model.Snapshot;
 import io.raftkit.spi.BlockingLog;
 import io.raftkit.spi.BlockingLogStore;
 import io.raftkit.spi.LogStore;
+import io.raftkit.spi.LogWrite;
 import io.raftkit.spi.SnapshotStore;
+import io.raftkit.testkit.simulation.ForwardingLog;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -27,6 +29,8 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -127,15 +131,35 @@ class SmallStoresTest {
         }
     }
 
+    /** Has the limits of old versions of SQLite and MySQL, which even the parts of a write exceed. */
     static final class InsertsInOneStatement extends Table {
         @Override
         void checkStatement(List<LogEntry> entries) throws IOException {
-            if (2 * entries.size() > 250_000) {
+            if (2 * entries.size() > 999) {
                 throw new IOException("too many SQL variables");
             }
-            if (LogEntry.sizeBytes(entries) > 16 << 20) {
+            if (LogEntry.sizeBytes(entries) > 4 << 20) {
                 throw new IOException("packet too large");
             }
+        }
+    }
+
+    /** Has today's limits, but gets whole writes, as does any store without a {@link BlockingLogStore}. */
+    static final class InsertsWholeWrites extends Table {
+        @Override
+        protected LogStore open(Path directory) {
+            return new ForwardingLog(super.open(directory)) {
+                @Override
+                public CompletionStage<Void> write(LogWrite write) {
+                    if (2 * write.entries().size() > 250_000) {
+                        return CompletableFuture.failedFuture(new IOException("too many SQL variables"));
+                    }
+                    if (LogEntry.sizeBytes(write.entries()) > 16 << 20) {
+                        return CompletableFuture.failedFuture(new IOException("packet too large"));
+                    }
+                    return super.write(write);
+                }
+            };
         }
     }
 
@@ -183,6 +207,8 @@ class SmallStoresTest {
                         RecoversOneBuffer.class, "aLargeLogIsRecoveredWhole(java.nio.file.Path)", "a log of 72 MiB"),
                 Arguments.of(InsertsInOneStatement.class, LONG_LOG, "too many SQL variables"),
                 Arguments.of(InsertsInOneStatement.class, "aWriteOfManyLargeEntriesIsKept", "packet too large"),
+                Arguments.of(InsertsWholeWrites.class, LONG_LOG, "too many SQL variables"),
+                Arguments.of(InsertsWholeWrites.class, "aWriteOfManyLargeEntriesIsKept", "packet too large"),
                 Arguments.of(ClearsAllPieces.class, "twoSnapshotsAreWrittenSideBySide", "at the same time"),
                 Arguments.of(HasIntKeys.class, "indexesAndTermsMayExceed32Bits", "around 2^31"),
                 Arguments.of(HasUnsignedIntKeys.class, "indexesAndTermsMayExceed32Bits", "around 2^32"),

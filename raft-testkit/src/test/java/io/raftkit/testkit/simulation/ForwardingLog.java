@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** Forwards all calls to another log store; subclasses break some of them. */
-class ForwardingLog implements LogStore {
+public class ForwardingLog implements LogStore {
     private final LogStore log;
 
-    ForwardingLog(LogStore log) {
+    public ForwardingLog(LogStore log) {
         this.log = log;
     }
 
