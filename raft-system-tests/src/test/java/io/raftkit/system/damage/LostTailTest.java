@@ -129,11 +129,12 @@ class LostTailTest {
         kind = of;
         start("n1", "n2", "n3");
         time.await(() -> leader().isPresent());
-        time.pass(SECONDS);
+        time.pass(SECONDS.multipliedBy(2)); // hosts balance their leaders meanwhile
         if (!node("n1").status().isLeader()) {
             time.get(leader().orElseThrow().administration().transferLeadership(NodeId.of("n1")));
         }
-        time.pass(SECONDS);
+        time.pass(Duration.ofMillis(500));
+        assertThat(leader()).contains(node("n1"));
         copy("n2", "n2-old");
         time.network.disconnect(NodeId.of("n3"));
         time.get(node("n1").propose(Bytes.utf8("needle")));
