@@ -80,7 +80,7 @@ public final class FencedLock {
     public Held acquire(Duration timeout) throws InterruptedException, TimeoutException {
         coordination.requireMayWait("acquire()");
         long nanos = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout)); // 292 years at most
-        Acquisition answer = request(true);
+        Acquisition answer = request(nanos > 0); // even a short stay in the queue would keep others out
         try {
             return await(answer, nanos);
         } catch (InterruptedException e) {

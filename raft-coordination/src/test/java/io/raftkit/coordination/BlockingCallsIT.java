@@ -20,12 +20,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("full")
 class BlockingCallsIT {
     @Test
-    void timeoutOfZeroGetsAFreeLockAndLeavesNoWaiter() throws InterruptedException, TimeoutException {
+    void timeoutOfZeroGetsAFreeLockAndDoesNotQueue() throws InterruptedException, TimeoutException {
         try (TestCluster<?> cluster = TestCluster.start(1, Coordination::stateMachine);
                 Coordination coordination = Coordination.on(cluster.leader())) {
             FencedLock lock = coordination.lock("a");
             Held held = lock.acquire(Duration.ZERO);
-            assertThatThrownBy(() -> lock.acquire(Duration.ZERO)).isInstanceOf(TimeoutException.class);
+            long before = cluster.leader().status().lastIndex();
+            for (int i = 0; i < 20; i++) {
+                assertThatThrownBy(() -> lock.acquire(Duration.ZERO)).isInstanceOf(TimeoutException.class);
+            }
+            // A request that is queued takes a second entry to leave the queue.
+            assertThat(cluster.leader().status().lastIndex() - before).isLessThan(30);
             held.release().join();
             lock.acquire(Duration.ofSeconds(-1)).close();
         }
