@@ -112,7 +112,7 @@ public final class Session implements AutoCloseable {
      *
      * @throws InterruptedException if the thread is interrupted while it waits; the command is not proposed
      * @throws IllegalStateException on a thread that runs callbacks of the node or client, or if the session is full
-     *     and a lock of the caller blocks its answers; the command is not proposed
+     *     and a lock of the caller has blocked its answers for the request timeout; the command is not proposed
      */
     public CompletableFuture<Bytes> proposeWhenRoom(Bytes command) throws InterruptedException {
         return session.proposeWhenRoom(command);

@@ -10,9 +10,11 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -31,7 +33,10 @@ class LoadUnderLockIT {
     private final RaftNode node = RaftNode.builder()
             .id(NodeId.of("n1"))
             .members(List.of(Endpoint.parse("n1=memory")))
-            .config(RaftConfig.DEFAULTS.toBuilder().maxPendingBytes(4 << 20).build())
+            .config(RaftConfig.DEFAULTS.toBuilder()
+                    .maxPendingBytes(4 << 20)
+                    .requestTimeout(Duration.ofSeconds(3))
+                    .build())
             .log(new MemoryLogStore())
             .transport(new MemoryNetwork().transport(NodeId.of("n1")))
             .stateMachine(new Echo() {
@@ -82,6 +87,44 @@ class LoadUnderLockIT {
         }
 
         assertThat(awaitAnswers()).isEqualTo(1_000);
+    }
+
+    @Test
+    void aSlowLoadSucceedsWhileACallbackOfAnotherNodeWaitsForTheCallersMonitor() throws InterruptedException {
+        Echo slow = new Echo() {
+            @Override
+            public Bytes apply(ApplyContext context, Bytes command) {
+                new CompletableFuture<>()
+                        .completeOnTimeout(command, 400, TimeUnit.MILLISECONDS)
+                        .join();
+                return Bytes.EMPTY;
+            }
+        };
+        try (RaftNode other = RaftNode.builder()
+                .id(NodeId.of("n2"))
+                .members(List.of(Endpoint.parse("n2=memory")))
+                .config(RaftConfig.DEFAULTS.toBuilder().maxPendingBytes(4 << 20).build())
+                .log(new MemoryLogStore())
+                .transport(new MemoryNetwork().transport(NodeId.of("n2")))
+                .stateMachine(slow)
+                .build()
+                .start()) {
+            Session loading = Session.open(other).join();
+            synchronized (ofCallback) {
+                ofState.lock(); // so that the callback is not run by this thread
+                try {
+                    load(1, 10);
+                } finally {
+                    ofState.unlock();
+                }
+                for (int i = 0; i < 6; i++) {
+                    answers.add(loading.proposeWhenRoom(Bytes.wrap(new byte[1_000_000]))
+                            .thenRun(() -> {}));
+                }
+            }
+
+            assertThat(awaitAnswers()).isOne();
+        }
     }
 
     @Test

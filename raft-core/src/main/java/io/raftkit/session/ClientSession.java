@@ -116,6 +116,8 @@ public final class ClientSession {
     /** The caller of {@link #proposeWhenRoom} whose lock has blocked all answers since the last one. */
     private @Nullable Thread blocker;
 
+    private long blockedSince;
+
     private boolean isResendScheduled;
     private Duration delay = SHORTEST_DELAY;
 
@@ -275,9 +277,14 @@ public final class ClientSession {
         return Thread.currentThread().equals(blocker) && window.hasRoomFor(command, link.maxPendingBytes());
     }
 
-    /** No answer can make room while the caller holds its lock, so the caller may fill the session instead. */
+    /**
+     * No answer can make room while the caller holds its lock, so the caller may fill the session instead. The blocked
+     * thread may belong to another node or client, so the caller fails only if no answer arrives for a request timeout.
+     */
     private synchronized void blocksAnswers(Bytes command, String blocked) {
-        if (!window.hasRoomFor(command, link.maxPendingBytes())) {
+        blockedSince = blocker == null ? link.nanoTime() : blockedSince;
+        if (!window.hasRoomFor(command, link.maxPendingBytes())
+                && link.nanoTime() - blockedSince >= link.requestTimeout().toNanos()) {
             throw new IllegalStateException("proposeWhenRoom() would deadlock: the session is full with "
                     + window.size() + " commands, and none can be answered until the caller releases a lock, because "
                     + blocked + ". This command was not proposed. Load outside the lock, or in smaller batches");
