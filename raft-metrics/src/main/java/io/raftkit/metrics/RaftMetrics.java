@@ -13,11 +13,13 @@ import io.raftkit.model.NodeGauges.Queue;
 import io.raftkit.model.NodeId;
 import io.raftkit.spi.NodeObserver;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * elections, slow syncs, snapshots, and application code that blocks for an election timeout.
  */
 public final class RaftMetrics implements MeterBinder, AutoCloseable {
+    /** Static, because a registry cannot tell which node its meters belong to. Weak, so that it keeps no node. */
+    private static final Set<RaftMetrics> EVER_BOUND = Collections.newSetFromMap(new WeakHashMap<>());
+
     private final RaftNode node;
     private final Tags ownTags;
     private final List<Meter> meters = new ArrayList<>();
@@ -41,7 +46,7 @@ public final class RaftMetrics implements MeterBinder, AutoCloseable {
     /** The meters for each other member, which change with the configuration. */
     private final Map<NodeId, List<Meter>> ofPeers = new HashMap<>();
 
-    private @Nullable Binding binding;
+    private volatile @Nullable Binding binding;
 
     private record Binding(MeterRegistry registry, CommonGauges gauges, List<NodeObserver> observers) {}
 
@@ -58,7 +63,8 @@ public final class RaftMetrics implements MeterBinder, AutoCloseable {
 
     /**
      * Registers the meters, and {@linkplain RaftNode#addObserver observes} the node. Other metrics of the node, such as
-     * those of its server, are not affected.
+     * those of its server, are not affected. Does nothing if they have this registry and these tags, because sums
+     * would count the node twice.
      *
      * @throws IllegalStateException if the metrics are bound already, or the node was never started
      */
@@ -68,8 +74,21 @@ public final class RaftMetrics implements MeterBinder, AutoCloseable {
             throw new IllegalStateException("these metrics are bound already: create another RaftMetrics");
         }
         node.status(); // throws an exception if the node was never started
-        binding = NodeTag.register(to, node.id(), node.group().value(), ownTags, tags -> register(to, tags));
-        binding.observers().forEach(node::addObserver);
+        Binding bound;
+        synchronized (EVER_BOUND) {
+            if (EVER_BOUND.stream().anyMatch(other -> other.measures(node, ownTags, to))) {
+                return;
+            }
+            bound = NodeTag.register(to, node.id(), node.group().value(), ownTags, tags -> register(to, tags));
+            binding = bound;
+            EVER_BOUND.add(this);
+        }
+        bound.observers().forEach(node::addObserver);
+    }
+
+    private boolean measures(RaftNode measured, Tags tags, MeterRegistry in) {
+        Binding bound = binding;
+        return bound != null && bound.registry().equals(in) && node.equals(measured) && ownTags.equals(tags);
     }
 
     private Binding register(MeterRegistry to, Tags tags) {

@@ -127,6 +127,18 @@ class SeveralBindingsTest {
     }
 
     @Test
+    void nodeThatIsBoundTwiceToOneRegistryCountsOnce() {
+        bind(node, first);
+        RaftMetrics again = bind(node, first);
+        propose();
+        again.close();
+        propose();
+
+        assertThat(commands(first, ID)).isEqualTo(2);
+        assertThat(first.scrape()).doesNotContain(ID + "/default");
+    }
+
+    @Test
     void secondNodeWithTheSameIdGetsItsOwnMeters() {
         try (VirtualCluster other = new VirtualCluster()) {
             bind(start(other, GroupId.of("locks")), first);
