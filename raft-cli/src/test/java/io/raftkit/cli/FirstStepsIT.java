@@ -176,7 +176,12 @@ class FirstStepsIT {
         assertRuns("member readmit n3", 1, "it needs a token");
         assertThat(Tool.run("member", "readmit", "n3", "--server", address, "--token-file", token)
                         .output())
-                .contains("this token is wrong");
+                .contains("this token is wrong")
+                .doesNotContain("comment");
+        Files.writeString(token, "#wrong");
+        assertThat(Tool.run("member", "readmit", "n3", "--server", address, "--token-file", token)
+                        .output())
+                .contains("this token is wrong", "# begins a comment");
     }
 
     @Test

@@ -61,7 +61,7 @@ public final class BenchCommand implements Callable<Integer> {
         if (connections < 1 || seconds < 1) {
             throw new IOException("--connections and --seconds must be at least 1");
         }
-        HttpAccess server = cluster.http();
+        HttpAccess server = cluster.http().keepingConnections();
         ExecutorService clients = Executors.newFixedThreadPool(connections);
         try {
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);

@@ -131,8 +131,6 @@ final class HttpLink {
         connection.setInstanceFollowRedirects(false);
         connection.setConnectTimeout((int) limit.toMillis());
         connection.setReadTimeout((int) limit.toMillis());
-        // A change would fail on a kept connection that the server has closed meanwhile.
-        connection.setRequestProperty("Connection", "close");
         return connection;
     }
 
