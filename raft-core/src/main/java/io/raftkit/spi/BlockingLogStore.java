@@ -14,7 +14,8 @@ import java.util.concurrent.CompletionStage;
 /**
  * Adapts a {@link BlockingLog} to a {@link LogStore} by adding a write queue with group commit. One
  * {@link BlockingLog#sync} makes the writes durable that were queued during the previous sync: at most 8 MiB, 8,192
- * entries, or as much as the log appends in half a second. A longer write takes several syncs.
+ * entries, or as much as the log appends in half a second beyond the fixed cost of a call. A longer write takes several
+ * syncs.
  *
  * <pre>
  *   raft loop   write 1 . write 2 . write 3 . . . . . . . . . . .

@@ -23,6 +23,8 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -87,6 +89,26 @@ class SlowLogTest {
                 .start();
 
         assertBecomesVoter(hosts.loop, hosts.node("h1", "g"), added);
+    }
+
+    @Test
+    void aLogWhoseCallsTakeLongWhateverTheirLengthGetsLongBatches() {
+        VirtualCluster cluster = new VirtualCluster();
+        log.duringWork = (isSync, entries) -> cluster.loop.runFor(isSync ? 0 : 600_000_000);
+        RaftNode node = cluster.start(
+                "n1",
+                builder -> builder.members(List.of(VirtualCluster.endpoint("n1")))
+                        .stateMachine(new Echo())
+                        .log(new BlockingLogStore(log))
+                        .snapshots(MemorySnapshotStore.treatedAsDurable()));
+        cluster.pass(Duration.ofSeconds(10));
+
+        List<CompletableFuture<Bytes>> answers = Stream.generate(() -> node.propose(Bytes.wrap(new byte[10_000])))
+                .limit(300)
+                .toList();
+        cluster.pass(Duration.ofSeconds(20));
+
+        assertThat(answers).allSatisfy(answer -> assertThat(answer).isCompleted());
     }
 
     private static void fillAndAdd(VirtualLoop loop, RaftNode leader, int entries, Endpoint added) {
