@@ -26,8 +26,10 @@ enum AdmissionTime {
     STALL(30),
     /** The longest time between two commits that can be a slow sync. A sync of twice that would cause an election. */
     LONGEST_SYNC(15),
-    /** How long a disk counts as throttled after a longer sync under overload. */
+    /** How long a disk counts as throttled after a longer sync. */
     THROTTLED(300),
+    /** The longest time between two commits that counts as a slow sync on a throttled disk. */
+    THROTTLED_SYNC(8),
     /** By how much a command may be younger than one of another server that it overtakes, so that a burst ends. */
     SERVER_LEAD(30),
     /** The same for a command of another group. */

@@ -129,7 +129,7 @@ final class CommitPace {
         }
         boolean isSaturated = state(now) != State.LIGHT;
         baseNanos = sample.isAlone() ? latency : Math.min(baseNanos, latency);
-        measureSync(sample, isRefusing, now);
+        measureSync(sample, now);
         boolean endsStall = Math.min(sample.longestLatency(), now - measuredAt) > AdmissionTime.STALL.of(timeoutNanos);
         measuredAt = now;
         stallEndedAt = endsStall ? now : stallEndedAt;
@@ -158,18 +158,19 @@ final class CommitPace {
 
     /**
      * Approaches the time between two commits. On a throttled disk, that time grows with the limit, and a sync of 3 s
-     * would cause an election. So the estimate grows slowly, and begins again after a gap of 1.5 s: at once, or
-     * after 30 s if the node refuses commands.
+     * would cause an election. So the estimate grows slowly. After a gap of 1.5 s it begins again, and for 30 s it
+     * stays so low that no batch takes 3 s.
      */
-    private void measureSync(Sample sample, boolean isRefusing, long now) {
+    private void measureSync(Sample sample, long now) {
         long gap = sample.gap();
-        boolean isTooLong = gap > AdmissionTime.LONGEST_SYNC.of(timeoutNanos);
-        if (isTooLong && isRefusing) {
+        if (gap > AdmissionTime.LONGEST_SYNC.of(timeoutNanos)) {
             throttledUntil = now + AdmissionTime.THROTTLED.of(timeoutNanos);
+            syncNanos = 0;
+            return;
         }
-        boolean isThrottled = isTooLong || (isRefusing && now - throttledUntil < 0);
+        long longest = now - throttledUntil < 0 ? AdmissionTime.THROTTLED_SYNC.of(timeoutNanos) : Long.MAX_VALUE;
         long grown = Math.max(syncNanos, Math.min(gap, syncNanos + gap / 4));
-        syncNanos = isThrottled ? 0 : Math.min(sample.latency(), grown);
+        syncNanos = Math.min(sample.latency(), Math.min(grown, longest));
     }
 
     private long unloadedNanos() {

@@ -111,6 +111,24 @@ class CommitPaceTest {
     }
 
     @Test
+    void afterSuchACommitNoBatchMayTakeThreeSecondsForHalfAMinute() {
+        pace.restart(true, 2, 0);
+        pace.measure(sync(400), false, 400 * MILLI);
+        pace.measure(sync(2000), false, 2400 * MILLI);
+
+        for (int second = 4; second <= 32; second++) {
+            pace.measure(sync(1000), false, second * 1000 * MILLI);
+            assertThat(pace.allowedNanos()).isLessThanOrEqualTo(2400 * MILLI);
+        }
+        pace.measure(sync(1000), false, 33_000 * MILLI);
+        assertThat(pace.allowedNanos()).isEqualTo(3000 * MILLI);
+    }
+
+    private static CommitPace.Sample sync(long millis) {
+        return new CommitPace.Sample(millis * MILLI, millis * MILLI, false, 1000, 1000, 0, millis * MILLI);
+    }
+
+    @Test
     void aFollowerKeepsItsGuessUntilItRefuses() {
         pace.restart(false, 4, 0);
         check("""
