@@ -12,7 +12,7 @@ package io.raftkit.model;
  * @param maxInFlightBytes maximum size of the entries in flight to one other host, shared in the same way; each group
  *     can always send one entry
  * @param maxSnapshots how many snapshots are taken at a time, and how many are fetched; other groups wait in turn
- * @param snapshotBytesPerSecond maximum rate of all snapshots that the host takes and fetches
+ * @param snapshotBytesPerSecond maximum rate at which the host takes and fetches snapshots, and hashes states
  * @param threads how many threads run state machines, listeners and callbacks while none of them blocks
  * @param maxThreads the number to which those threads grow while tasks block; beyond it, other groups wait. The threads
  *     for disk work, and those for snapshots, have the same limit
