@@ -17,10 +17,6 @@ updates:
         update-types: ["version-update:semver-major"]
       - dependency-name: org.jetbrains.kotlin:kotlin-stdlib
         update-types: ["version-update:semver-major"]
-      # Later versions need a newer JDK than 17, or a newer Maven than 3.8.7.
-      - dependency-name: com.google.errorprone:error_prone_core
-      - dependency-name: io.github.ascopes:protobuf-maven-plugin
-        update-types: ["version-update:semver-major"]
 
   - package-ecosystem: github-actions
     directory: /

@@ -66,8 +66,14 @@
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-test-support</artifactId>
-      <version>${shedlock.version}</version>
+      <version>6.6.1</version> <!-- its last release on Maven Central -->
       <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>net.javacrumbs.shedlock</groupId>
+          <artifactId>shedlock-core</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.raftkit</groupId>

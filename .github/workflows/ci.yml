@@ -21,7 +21,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: ${{ fromJSON(github.event_name == 'schedule' && '["search", "slow", "life"]' || '["check", "quick", "full", "seeds", "system", "releases"]') }}
+        stage: ${{ fromJSON(github.event_name == 'schedule' && '["search", "slow", "life"]' || '["check", "quick", "full", "seeds", "oldest", "system", "releases"]') }}
     steps:
       - run: apt-get update -qq && apt-get install -y -qq git curl unzip openssl procps
       - uses: actions/checkout@v4
@@ -31,8 +31,8 @@ jobs:
         with:
           distribution: temurin
           java-version: | # the last one is the default
-            25
             17
+            25
       - uses: actions/cache@v4
         with:
           path: /root/.m2/repository # Java ignores the container's HOME
@@ -60,7 +60,7 @@ jobs:
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
-      - run: mvn --batch-mode --no-transfer-progress --fail-at-end verify
+      - run: ./mvnw --batch-mode --no-transfer-progress --fail-at-end verify
       - run: java -jar raft-examples/target/raft-examples.jar demo

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 public enum Library {
     PROTOBUF(
             "protobuf-java",
-            "3.25 to 4.36, except 4.26.0 to 4.27.3",
+            "3.25 to 4.37, except 4.26.0 to 4.27.3",
             "com.google.protobuf.",
             "protobuf-java CodedInputStream"),
     NETTY(
@@ -27,10 +27,10 @@ public enum Library {
             "netty-transport channel.Channel",
             "netty-resolver resolver.AddressResolver",
             "netty-handler handler.ssl.SslHandler"),
-    DAGGER("Dagger", "2.50 to 2.60", "dagger.", "dagger Lazy"),
-    ZSTD("zstd-jni", "1.5.5 to 1.5.7", "com.github.luben.zstd.", "zstd-jni Zstd"),
+    DAGGER("Dagger", "2.50 to 2.61", "dagger.", "dagger Lazy"),
+    ZSTD("zstd-jni", "1.5.5 to 1.6.0", "com.github.luben.zstd.", "zstd-jni Zstd"),
     MAPDB("MapDB", "3.1.0", "org.mapdb.", "mapdb DB", "elsa elsa.ElsaMaker"),
-    KOTLIN("kotlin-stdlib", "1.9 to 2.4", "kotlin.", "kotlin-stdlib Unit"),
+    KOTLIN("kotlin-stdlib", "1.9 to 2.5", "kotlin.", "kotlin-stdlib Unit"),
     GUAVA("Guava", "31 to 33", "com.google.common.", "guava cache.Cache"),
     ECLIPSE_COLLECTIONS(
             "Eclipse Collections",

@@ -12,7 +12,7 @@ class LibraryTest {
                 .get()
                 .asString()
                 .containsPattern("^protobuf-java does not fit: found protobuf-java \\d+\\.\\d+")
-                .contains("RaftKit needs protobuf-java 3.25 to 4.36", "GeneratedMessageV3");
+                .contains("RaftKit needs protobuf-java 3.25 to 4.37", "GeneratedMessageV3");
     }
 
     @Test

@@ -9,7 +9,7 @@ import java.nio.file.Path;
  * the runnable jars.
  */
 public final class RocksDbStates {
-    private static final String ARTIFACT = "org.rocksdb:rocksdbjni:11.8.1";
+    private static final String ARTIFACT = "org.rocksdb:rocksdbjni:11.14.0";
 
     private RocksDbStates() {}
 

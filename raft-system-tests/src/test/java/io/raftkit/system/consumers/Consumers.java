@@ -60,7 +60,7 @@ final class Consumers {
             """.formatted(modules));
         maven.run(
                 DIRECTORY,
-                "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath",
+                "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath",
                 "-Dmdep.outputFile=libraries.txt");
         writeCertificates();
     }

@@ -45,12 +45,12 @@ class ConsumersIT {
                     "org.jetbrains.kotlin:kotlin-stdlib:1.9.0",
                     "io.micrometer:micrometer-bom:1.12.13")
             .dependingOn(JACKSON_2 + "2.17.0");
-    private static final Project NEWEST = allModules("newest", "2.0.20", "1.5.7-14")
+    private static final Project NEWEST = allModules("newest", "2.0.20", "1.6.0-3")
             .managing(
-                    "io.netty:netty-bom:4.2.21.Final",
-                    "org.jetbrains.kotlin:kotlin-stdlib:2.4.21",
-                    "io.micrometer:micrometer-bom:1.18.0")
-            .dependingOn(JACKSON_3 + "3.2.4");
+                    "io.netty:netty-bom:4.2.22.Final",
+                    "org.jetbrains.kotlin:kotlin-stdlib:2.5.0",
+                    "io.micrometer:micrometer-bom:1.18.1")
+            .dependingOn(JACKSON_3 + "3.3.1");
     private static final Project COORDINATION = node("coordination", "raft-coordination" + Project.LOG_ONLY)
             .managing("com.google.protobuf:protobuf-java:4.27.4", "io.netty:netty-bom:4.2.0.Final")
             .dependingOn(JACKSON_3 + "3.0.0")
@@ -77,15 +77,15 @@ class ConsumersIT {
                 boot("3.5.16"),
                 boot("4.0.10"),
                 boot("4.1.1"),
-                boot("4.2.0"),
+                boot("4.2.1"),
                 // Without a BOM, each of these selects other jars of Netty 4.1 and 4.2.
                 grpc(OLD_GRPC, "first").dependingOn(grpcModules(OLD_GRPC)).dependingOn(NODE),
                 grpc(OLD_GRPC, "last").dependingOn(NODE).dependingOn(grpcModules(OLD_GRPC)),
                 grpc(OLD_GRPC, "nearer").dependingOn(grpcModules(OLD_GRPC)).dependingOn("raft-coordination"),
-                grpc("1.85.1", "first")
-                        .dependingOn(grpcModules("1.85.1"))
+                grpc("1.86.0", "first")
+                        .dependingOn(grpcModules("1.86.0"))
                         .dependingOn(NODE)
-                        .dependingOn(JACKSON_2 + "2.22.4")
+                        .dependingOn(JACKSON_2 + "2.23.1")
                         .alsoRunning("TypedCommand"),
                 OLDEST,
                 NEWEST,
@@ -176,7 +176,7 @@ class ConsumersIT {
     void coordinationAndTheStarterBringTheLibrariesOfMapDbUnlessExcluded() throws Exception {
         String[] libraries = {"kotlin-stdlib", "guava", "eclipse-collections", "elsa-", "lz4-java"};
 
-        assertThat(Consumers.libraries(boot("4.2.0"))).contains(libraries);
+        assertThat(Consumers.libraries(boot("4.2.1"))).contains(libraries);
         assertThat(Consumers.libraries(COORDINATION)).contains("mapdb-3").doesNotContain(libraries);
     }
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("serial") // fills both cores
 class KotlinIT {
     private static final Path DIRECTORY = Path.of("target/kotlin").toAbsolutePath();
-    private static final String KOTLIN = "2.3.21";
+    private static final String KOTLIN = "2.5.0";
     private static final String JACKSON_2 = "jackson-databind-2";
     private static final String JACKSON_3 = "jackson-databind-3";
     private static final List<String> CLASSES =
@@ -34,8 +34,8 @@ class KotlinIT {
                 .managing("org.jetbrains.kotlin:kotlin-bom:" + KOTLIN)
                 .dependingOn(
                         "raft-core",
-                        "com.fasterxml.jackson.module:jackson-module-kotlin:2.22.4",
-                        "tools.jackson.module:jackson-module-kotlin:3.2.4");
+                        "com.fasterxml.jackson.module:jackson-module-kotlin:2.23.1",
+                        "tools.jackson.module:jackson-module-kotlin:3.3.1");
         String build = "<build><sourceDirectory>" + Consumers.SOURCES.resolve("kotlin") + "</sourceDirectory></build>";
         SeparateMaven.write(
                 DIRECTORY.resolve("pom.xml"),
@@ -46,7 +46,7 @@ class KotlinIT {
                         "org.jetbrains.kotlin:kotlin-maven-plugin:" + KOTLIN + ":compile",
                         "-Dkotlin.compiler.jvmTarget=17",
                         "-Dkotlin.compiler.daemon=false",
-                        "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath",
+                        "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath",
                         "-Dmdep.outputFile=libraries.txt");
     }
 

@@ -27,8 +27,8 @@ class ModulePathIT {
 
     private static final Project ALL = Project.named("modules")
             .dependingOn("raft-storage-mapdb", "raft-snapshot", "raft-transport-netty", "raft-client", "raft-metrics")
-            .dependingOn("org.slf4j:slf4j-simple:2.0.20", "com.github.luben:zstd-jni:1.5.7-14")
-            .dependingOn("com.fasterxml.jackson.core:jackson-databind:2.22.4")
+            .dependingOn("org.slf4j:slf4j-simple:2.0.20", "com.github.luben:zstd-jni:1.6.0-3")
+            .dependingOn("com.fasterxml.jackson.core:jackson-databind:2.23.1")
             .alsoRunning("ClientOfOneNode", "TypedCommand", "DeclaredState");
 
     /** Has the log without the libraries of MapDB's collections, the automatic modules of Netty 4.1, and Jackson 3. */

@@ -76,7 +76,7 @@ class SpringSampleIT {
         """;
 
     static List<String> versions() {
-        return List.of("3.5.16", "4.2.0");
+        return List.of("3.5.16", "4.2.1");
     }
 
     @BeforeAll
