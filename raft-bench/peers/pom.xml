@@ -18,7 +18,7 @@
     <curator.version>5.9.0</curator.version>
     <jraft.version>1.4.1</jraft.version>
     <jraft.rocksdb.version>8.8.1</jraft.rocksdb.version>
-    <microraft.version>0.7</microraft.version>
+    <microraft.version>0.9</microraft.version>
     <ratis.version>3.3.0</ratis.version>
   </properties>
 
@@ -127,6 +127,7 @@
   </dependencies>
 
   <build>
+    <finalName>raft-bench-peers</finalName>
     <resources>
       <resource>
         <directory>src/main/resources</directory>
@@ -179,7 +180,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
-          <finalName>raft-bench-peers</finalName>
           <archive>
             <manifest>
               <mainClass>io.raftkit.bench.Main</mainClass>

@@ -37,7 +37,7 @@ public final class MicroRaftLibrary implements RaftLibrary {
     @Override
     public Settings settings() {
         return new Settings(
-                "MicroRaft 0.7, microraft-store-sqlite 0.7",
+                "MicroRaft 0.9, microraft-store-sqlite 0.9",
                 "SQLite's write-ahead log, synchronous=EXTRA: one fsync for each batch",
                 "part of raft-bench (MicroRaft has none): Netty 4.2 NIO over TCP, hand-written codec",
                 "neither entries nor messages; SQLite checks its write-ahead log",
