@@ -60,10 +60,9 @@ class RemoteHostsIT {
     void changesOfOneGroupKeepTheirOrder() {
         GroupId group = GroupId.of("a");
         try (RaftClient client = hosts.connect(ClientOptions.DEFAULTS, "n1")) {
-            get(CompletableFuture.allOf(
-                    client.hosts().create(N1, group, hosts.endpoints("n1")),
-                    client.hosts().create(N1, group, hosts.endpoints("n1")),
-                    client.hosts().remove(N1, group)));
+            CompletableFuture<?> created = client.hosts().create(N1, group, hosts.endpoints("n1"));
+            CompletableFuture<?> createdAgain = client.hosts().create(N1, group, hosts.endpoints("n1"));
+            get(CompletableFuture.allOf(created, createdAgain, client.hosts().remove(N1, group)));
         }
         assertThat(hosts.host("n1").stored()).isEmpty();
     }

@@ -15,6 +15,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -130,7 +131,7 @@ public final class AbsentMachines implements RiskSource {
             }
         });
         parts.forEach((address, part) -> part.captureState().ifPresent(state -> all.put(address, state)));
-        return all;
+        return Collections.unmodifiableMap(all);
     }
 
     /** Forgets all absent state machines. Called before a snapshot is restored. */

@@ -8,6 +8,7 @@ import io.raftkit.model.Published;
 import io.raftkit.phrases.Causes;
 import io.raftkit.spi.SessionLink;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -253,7 +254,7 @@ public final class EventDispatcher {
         }
         List<Subscription> receivers = new ArrayList<>(nearest.getValue());
         receivers.removeIf(each -> each.index >= index);
-        return receivers;
+        return Collections.unmodifiableList(receivers);
     }
 
     private void failed(Request request, Throwable failure) {

@@ -31,7 +31,7 @@ public final class CommandProbe {
         CURRENT.set(arrivals);
         try {
             var unused = machine.check(command);
-            return arrivals;
+            return List.copyOf(arrivals);
         } catch (RuntimeException e) {
             return List.of();
         } finally {

@@ -237,7 +237,8 @@ class LingerTest {
         Duration instant = MOMENT.dividedBy(10);
         try (VirtualCluster cluster = VirtualCluster.of("n1", "n2", "n3")) {
             RaftNode leader = cluster.leader();
-            CompletableFuture<?> both = CompletableFuture.allOf(request.apply(leader), request.apply(leader));
+            CompletableFuture<?> one = request.apply(leader);
+            CompletableFuture<?> both = CompletableFuture.allOf(one, request.apply(leader));
             cluster.pass(instant);
             assertThat(both).isCompleted();
 

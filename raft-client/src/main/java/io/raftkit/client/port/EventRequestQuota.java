@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
  * Limits the pending event requests of a server, and shares the limit among its clients. At the limit, the client with
  * the most requests loses its oldest one to a client with fewer. Thread-safe.
  */
+@SuppressWarnings({"CollectionUndefinedEquality", "UndefinedEquals"}) // futures are compared by identity
 public final class EventRequestQuota {
     /** Lower than the node's own limit, which leaves slots for callers in the node's process. */
     public static final int SLOTS = 8_000;
@@ -48,7 +49,6 @@ public final class EventRequestQuota {
         return pending.getOrDefault(client, Set.of());
     }
 
-    @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
     private synchronized void release(Object client, CompletableFuture<?> request) {
         Set<CompletableFuture<?>> own = pending.get(client);
         if (own != null && own.remove(request)) {

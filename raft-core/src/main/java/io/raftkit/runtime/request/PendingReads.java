@@ -19,6 +19,7 @@ import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.runtime.state.ConditionTracker;
 import io.raftkit.spi.EventLoop;
 import jakarta.inject.Inject;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
@@ -287,7 +288,8 @@ public final class PendingReads {
         if (areAllOwn(ids)) {
             return Map.of(settings.self(), ids);
         }
-        return ids.stream().collect(Collectors.groupingBy(RequestId::origin, TreeMap::new, Collectors.toList()));
+        return Collections.unmodifiableMap(
+                ids.stream().collect(Collectors.groupingBy(RequestId::origin, TreeMap::new, Collectors.toList())));
     }
 
     /** Whether all reads come from this node's own clients. That is usual, because clients prefer the leader. */

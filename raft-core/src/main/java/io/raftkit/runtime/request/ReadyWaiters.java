@@ -15,6 +15,7 @@ import java.util.function.BooleanSupplier;
  * The futures of {@code RaftNode.whenReady}. Readiness has many conditions and no event, so one timer checks it in each
  * heartbeat interval while a future waits. From any thread.
  */
+@SuppressWarnings({"CollectionUndefinedEquality", "UndefinedEquals"}) // a future equals only itself
 final class ReadyWaiters {
     private static final int MAX_WAITERS = 10_000;
 
@@ -73,7 +74,6 @@ final class ReadyWaiters {
         return List.copyOf(waiting);
     }
 
-    @SuppressWarnings("CollectionUndefinedEquality") // a future equals only itself
     private synchronized void forget(CompletableFuture<Void> ready) {
         waiting.remove(ready);
     }

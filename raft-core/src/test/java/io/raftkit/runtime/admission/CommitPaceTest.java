@@ -116,7 +116,7 @@ class CommitPaceTest {
         pace.measure(sync(400), false, 400 * MILLI);
         pace.measure(sync(2000), false, 2400 * MILLI);
 
-        for (int second = 4; second <= 32; second++) {
+        for (long second = 4; second <= 32; second++) {
             pace.measure(sync(1000), false, second * 1000 * MILLI);
             assertThat(pace.allowedNanos()).isLessThanOrEqualTo(2400 * MILLI);
         }

@@ -220,7 +220,9 @@ class DisputedStateTest {
     }
 
     private void acceptAllTwice() {
-        Stream.concat(IDS.stream(), IDS.stream()).forEach(id -> world.result(node(id).acceptState()));
+        for (int round = 0; round < 2; round++) {
+            IDS.forEach(id -> world.result(node(id).acceptState()));
+        }
         pass(60);
     }
 

@@ -86,7 +86,7 @@ public final class Twins {
         if (calls.millis(0.99) > MAX_RATIO * ofTwin.millis(0.99) + chanceMillis) {
             differences.add("higher p99");
         }
-        return differences;
+        return List.copyOf(differences);
     }
 
     private static List<Long> begins(Calls calls) {

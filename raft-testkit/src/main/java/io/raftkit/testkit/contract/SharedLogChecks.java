@@ -148,7 +148,8 @@ final class SharedLogChecks {
             SharedLogUnderTest log, SplittableRandom random, String when, BooleanSupplier hasPower) {
         RandomLogOperations operations = new RandomLogOperations(random.split());
         for (int step = 0; step < STEPS && hasPower.getAsBoolean(); step++) {
-            GroupId group = GROUPS.get(Math.max(random.nextInt(GROUPS.size()), random.nextInt(GROUPS.size())));
+            int drawn = random.nextInt(GROUPS.size());
+            GroupId group = GROUPS.get(Math.max(drawn, random.nextInt(GROUPS.size())));
             int dice = random.nextInt(20);
             if (!log.groups().contains(group)) {
                 log.create(group);

@@ -208,7 +208,7 @@ public final class MeasurementProcess {
             int concurrent = scenario.outstanding() / threads + remainder;
             generators.add(new LoadGenerator.ClosedLoop(leadership, concurrent));
         }
-        return generators;
+        return List.copyOf(generators);
     }
 
     private static Counters.Reading readAt(long nanoTime, Counters counters) throws IOException, InterruptedException {

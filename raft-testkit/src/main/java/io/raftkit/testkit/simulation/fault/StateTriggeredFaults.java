@@ -83,7 +83,8 @@ public final class StateTriggeredFaults implements Observer {
 
         private static Set<Action> drawActions(SplittableRandom random) {
             Action[] general = EnumSet.range(Action.CRASH, Action.DELAY).toArray(Action[]::new);
-            return EnumSet.of(Draw.one(random, general), Draw.one(random, general));
+            Action first = Draw.one(random, general);
+            return EnumSet.of(first, Draw.one(random, general));
         }
     }
 

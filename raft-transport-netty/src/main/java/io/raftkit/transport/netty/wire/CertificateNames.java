@@ -52,7 +52,7 @@ public final class CertificateNames {
         } catch (CertificateParsingException e) {
             return List.of();
         }
-        return names;
+        return List.copyOf(names);
     }
 
     /** Remembers the names in the certificate that the other side of {@code channel} has presented. */
