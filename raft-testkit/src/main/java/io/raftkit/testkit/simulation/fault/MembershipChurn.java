@@ -74,6 +74,9 @@ public final class MembershipChurn {
         }
     }
 
+    /** A node refuses requests beyond 1,000. Operations that trigger each other reach that while it cannot answer. */
+    static final int MAX_UNANSWERED = 900;
+
     private final SimulatedCluster cluster;
     private final Plan plan;
     private final long downNanos;
@@ -129,6 +132,9 @@ public final class MembershipChurn {
     }
 
     private void act() {
+        if (cluster.adminRequests().pending() >= MAX_UNANSWERED) {
+            return;
+        }
         List<Kind> kinds = new ArrayList<>(plan.kinds());
         Kind kind = any(kinds);
         switch (kind) {
