@@ -244,7 +244,7 @@ public abstract class SqliteStateMachine
             }
         }
         run(connection, "ROLLBACK", "restore from \"" + copy.toUri() + "\"");
-        if (!positionIn(connection).equals(position)) { // the driver does not report every failure
+        if (!positionIn(connection).equals(position)) { // older drivers do not report every failure
             throw new IOException("SQLite could not copy the snapshot; check the free disk space");
         }
         Files.delete(copy);

@@ -271,7 +271,7 @@ class SqliteStateMachineTest {
             apply(state, "sql:PRAGMA max_page_count = 1");
             state.restore(snapshotOf(large));
 
-            assertThatThrownBy(() -> state.commit(FIRST)).hasMessageContaining("could not copy the snapshot");
+            assertThatThrownBy(() -> state.commit(FIRST)).hasMessageContaining("database is full");
         }
     }
 }
