@@ -32,12 +32,9 @@ public final class Pem {
     private static final Pattern KEY =
             Pattern.compile("-----BEGIN (RSA |EC |)PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END \\1PRIVATE KEY-----");
 
-    /**
-     * Matches the PEM blocks of a private key. They are removed before certificates are parsed, because the JDK does
-     * not skip them.
-     */
-    private static final Pattern OF_KEY =
-            Pattern.compile("-----BEGIN ([A-Z ]*PRIVATE KEY|EC PARAMETERS)-----.*?-----END \\1-----", Pattern.DOTALL);
+    /** A block that is no part of a key, at the start of a line or right after another. Its end may be missing. */
+    private static final Pattern CERTIFICATES = Pattern.compile(
+            "(?m)(?:^|\\G)-----BEGIN (?![A-Z ]*PRIVATE KEY|EC PARAMETERS)([^-\\n]*)-----[^-]*(?<end>-----END \\1-----)?");
 
     private static final int SEQUENCE = 0x30;
     private static final int OCTET_STRING = 0x04;
@@ -67,13 +64,7 @@ public final class Pem {
             throw new CertificateException(file + " file has text in UTF-16: save it as ASCII or UTF-8");
         }
         if (text.contains("-----BEGIN ")) { // else it may be DER, which must stay as it is
-            // The JDK skips a certificate whose first line is indented.
-            text = OF_KEY.matcher(ByteOrderMarks.removedFrom(text))
-                    .replaceAll("")
-                    .lines()
-                    .map(String::strip)
-                    .collect(Collectors.joining("\n"))
-                    .strip();
+            text = blocksOfCertificates(file, text);
         }
         List<X509Certificate> found = new ArrayList<>();
         try {
@@ -88,6 +79,21 @@ public final class Pem {
             throw new CertificateException(file + " file holds no certificate");
         }
         return found;
+    }
+
+    /** Drops keys, comments and indentation, which the JDKs treat differently. */
+    private static String blocksOfCertificates(String file, String text) throws CertificateException {
+        Matcher block = CERTIFICATES.matcher(
+                ByteOrderMarks.removedFrom(text).lines().map(String::strip).collect(Collectors.joining("\n")));
+        StringBuilder blocks = new StringBuilder();
+        while (block.find()) {
+            if (block.group("end") == null) {
+                throw new CertificateException(
+                        file + " file is not PEM: a certificate lacks its line -----END; copy the whole of it");
+            }
+            blocks.append(block.group()).append('\n');
+        }
+        return blocks.toString();
     }
 
     /** The first private key in {@code content}, which must have the algorithm of {@code certified}. */

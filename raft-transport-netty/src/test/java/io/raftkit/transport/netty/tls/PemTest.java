@@ -28,9 +28,23 @@ class PemTest {
         assertThat(subjects((FIRST + SECOND).replaceAll(".+", line))).hasSize(2).isEqualTo(subjects(FIRST + SECOND));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {".+", "-----BEGIN.+", "-----.+"})
+    void authorityThatIsCommentedOutIsNotTrusted(String lines) throws CertificateException {
+        assertThat(subjects(FIRST + SECOND.replaceAll(lines, "  # $0"))).isEqualTo(subjects(FIRST));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "\n\n", "\n# ----------\n", "\n----------\n", "\n0 s:CN = second\n"})
+    void textAroundAuthoritiesIsIgnored(String text) throws CertificateException {
+        assertThat(subjects(text + FIRST.strip() + text + SECOND.strip() + text))
+                .isEqualTo(subjects(FIRST + SECOND));
+    }
+
     @Test
-    void authorityThatIsCommentedOutIsNotTrusted() throws CertificateException {
-        assertThat(subjects(FIRST + SECOND.replaceAll(".+", "  # $0"))).isEqualTo(subjects(FIRST));
+    void authorityThatIsCutOffIsRefused() {
+        assertThatThrownBy(() -> subjects(FIRST + SECOND.substring(0, 200)))
+                .hasMessageContaining("the trust file is not PEM: a certificate lacks its line -----END");
     }
 
     @Test
