@@ -33,8 +33,9 @@ public final class Pem {
             Pattern.compile("-----BEGIN (RSA |EC |)PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END \\1PRIVATE KEY-----");
 
     /** A block that is no part of a key, at the start of a line or right after another. Its end may be missing. */
-    private static final Pattern CERTIFICATES = Pattern.compile(
-            "(?m)(?:^|\\G)-----BEGIN (?![A-Z ]*PRIVATE KEY|EC PARAMETERS)([^-\\n]*)-----[^-]*(?<end>-----END \\1-----)?");
+    private static final Pattern CERTIFICATES =
+            Pattern.compile("(?m)(?:^|\\G)-----BEGIN (?![A-Z ]*PRIVATE KEY|EC PARAMETERS)([^-\\n]*)-----"
+                    + "[^-]*(?<end>-----END \\1-----)?");
 
     private static final int SEQUENCE = 0x30;
     private static final int OCTET_STRING = 0x04;
