@@ -119,9 +119,10 @@ public final class SessionExpiry {
         }
     }
 
+    /** A follower needs no timer: it applies an entry when it becomes the leader. */
     private void schedule(long wait, Consumer<SessionRequest.Expire> propose) {
         long own = ++timer;
-        isScheduled = !state.sessions().all().isEmpty();
+        isScheduled = measuredTerm != 0 && !state.sessions().all().isEmpty();
         if (isScheduled) {
             apply.schedule(wait, lifecycle.guard(() -> {
                 if (own == timer) {
@@ -133,16 +134,15 @@ public final class SessionExpiry {
     }
 
     /**
-     * Schedules the next check. In a quiet (idle) group, a follower needs no timer: it applies an entry when it becomes
-     * the leader. The leader of such a group waits for up to half of the time until the next expiry, so that a pause of
-     * its process within that wait still expires no session.
+     * Schedules the next check. The leader of a quiet (idle) group waits for up to half of the time until the next
+     * expiry, so that a pause of its process within that wait still expires no session.
      */
     private void scheduleNext(Consumer<SessionRequest.Expire> propose) {
         isScheduled = false;
         quietWait = 0;
         if (!quiet.isQuiet() || leadingTerm != measuredTerm) {
             applied(propose);
-        } else if (measuredTerm != 0) {
+        } else {
             quietWait = leastLeft / 2 > CHECK_NANOS ? Math.min(leastLeft / 2, MAX_QUIET_CHECK_NANOS) : 0;
             plannedWait = quietWait;
             schedule(Math.max(quietWait, untilCheck), propose);
