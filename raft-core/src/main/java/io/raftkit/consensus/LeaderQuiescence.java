@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The leader's side of {@link Quiescence}. The leader pauses its heartbeats while its followers have all entries. It
+ * The leader's side of {@link Quiescence}. The leader pauses its heartbeats while other messages replace them. It
  * sends {@link QuietMessage.Mark} instead of heartbeats while the group is idle, and is quiet once all reachable
  * followers have acknowledged the mark. A member that is down does not keep the group awake.
  */
@@ -66,42 +66,40 @@ final class LeaderQuiescence {
         }
     }
 
-    /**
-     * Whether the leader may pause or mark: no entry or read is pending, a majority is reachable, and each reachable
-     * follower is up to date and runs on a host that sends heartbeats.
-     */
-    boolean isSettled() {
-        return server.quiescence.isIdle()
-                && reads.isEmpty()
+    /** Whether the leader may pause or mark: a majority is reachable, and each reachable follower's host beats. */
+    boolean mayRelyOnHosts() {
+        return server.quiescence.needsNoHeartbeats()
                 && server.quorum().holds(followers::isReachable)
-                && followers.reachablePeers().stream().allMatch(this::isSettled);
+                && followers.reachablePeers().stream().allMatch(server.quiescence::isBeating);
     }
 
-    private boolean isSettled(NodeId follower) {
-        return followers.matchIndex(follower) == server.log.lastIndex() && server.quiescence.isBeating(follower);
-    }
-
-    /** Whether the group has been inactive for long enough to become quiet. */
+    /** Whether the group has been inactive for long enough to become quiet, and reachable followers have all entries. */
     boolean isMarkDue() {
         long interval = server.config.heartbeatInterval().toNanos();
-        return server.now() - activeAt >= Quiescence.HEARTBEATS_PER_PAUSE * interval;
+        return server.now() - activeAt >= Quiescence.HEARTBEATS_PER_PAUSE * interval
+                && server.quiescence.isIdle()
+                && reads.isEmpty()
+                && followers.reachablePeers().stream()
+                        .allMatch(id -> followers.matchIndex(id) == server.log.lastIndex());
     }
 
     /**
      * Omits the heartbeat that is due for the reachable followers, if the leader has recently sent each of them its
-     * commit index, and heard from each. Requires {@link #isSettled}.
+     * commit index, and heard from each. Entries or a write that make no progress for the length of a pause end it, so
+     * that they are noticed as early as without pauses. Requires {@link #mayRelyOnHosts}.
      *
      * @return whether a pause has begun, which lasts until {@link #pausedUntil}
      */
     boolean pause() {
         List<NodeId> reachable = followers.reachablePeers();
-        long since = server.now();
+        long since = server.now() - server.outbox.oldestWriteWaits();
         for (NodeId id : reachable) {
             Progress follower = Objects.requireNonNull(followers.get(id));
-            if (follower.state() != Progress.State.REPLICATE || follower.announcedCommit < server.commitIndex()) {
+            long committedThere = Math.min(server.commitIndex(), follower.matchIndex());
+            if (follower.state() != Progress.State.REPLICATE || follower.announcedCommit < committedThere) {
                 return false;
             }
-            since = Math.min(since, Math.min(follower.lastSentAt, follower.lastContact()));
+            since = Math.min(since, Math.min(follower.lastSentAt, follower.awaitedSince()));
         }
         long end = since + server.quiescence.longestPause();
         if (owesHeartbeat || end <= server.now()) {
@@ -131,10 +129,11 @@ final class LeaderQuiescence {
 
     /**
      * Sends a {@link QuietMessage.Mark} to the reachable followers, and an ordinary heartbeat to the others. Marks are
-     * repeated in the same round until the leader is quiet, because an answer may take longer than a heartbeat
-     * interval.
+     * repeated in the same round until the leader is quiet, because an answer may come late.
+     *
+     * @return when the next heartbeat or mark is due. A leader that is already quiet stays quiet until then
      */
-    void mark() {
+    long mark() {
         if (round == NO_ROUND || isQuiet) {
             round = reads.next();
         }
@@ -145,6 +144,14 @@ final class LeaderQuiescence {
         awaited.forEach(id -> server.outbox.send(id, mark));
         followers.heartbeatExcept(awaited);
         sentHeartbeats();
+        if (awaited.isEmpty()) {
+            return rest();
+        }
+        if (isQuiet) {
+            return server.now() + server.electionTimeout();
+        }
+        pausedUntil = server.now() + server.quiescence.longestPause();
+        return pausedUntil;
     }
 
     /**
@@ -174,6 +181,7 @@ final class LeaderQuiescence {
     long rest() {
         long next = isQuiet ? server.quiescence.nextMarkAt() : server.quiescence.firstMarkAt();
         isQuiet = true;
+        pausedUntil = Long.MIN_VALUE;
         return next;
     }
 

@@ -6,12 +6,13 @@ import io.raftkit.model.NodeId;
 /**
  * The rules of quiet groups that leader and followers share (ADR 0047). An idle group on a host is quiet once it has
  * stopped its own heartbeats, and relies on the heartbeats between hosts (beats). The leader starts this with a special
- * heartbeat, the mark, and repeats the mark at long intervals. Before that, a leader whose followers have all entries
- * omits a few heartbeats (a pause), so that a group with a few requests per second sends none, and yet stays awake.
+ * heartbeat, the mark, and repeats the mark at long intervals. Before that, a leader that has just exchanged messages
+ * with its followers omits a few heartbeats (a pause). So a group with several requests per second sends none, and yet
+ * stays awake.
  *
  * <pre>
  *   leader     entry, commit . pause . entry, commit . . pause . . mark . . . . . . . mark . . entry
- *   follower   ack    ack              ack    ack                  quiet              quiet    wakes
+ *   follower   ack                     ack                         quiet              quiet    wakes
  *   hosts      beat . beat . beat . beat . beat . beat . beat . beat . beat . beat . beat . beat . beat
  * </pre>
  *
@@ -33,6 +34,7 @@ final class Quiescence {
 
     private final Server server;
     private final HostHeartbeats beats;
+    private long committedAt = Long.MIN_VALUE;
 
     Quiescence(Server server, HostHeartbeats beats) {
         this.server = server;
@@ -58,17 +60,19 @@ final class Quiescence {
                 && server.configuration().leaseMillis() == 0;
     }
 
-    /**
-     * Whether this server may become quiet: its log is committed and durable, and it has no hung disk, reason not
-     * to lead or new address to report. Also requires {@link #isPossible}.
-     */
-    boolean isIdle() {
+    /** Whether {@link #isPossible}, and this server has no hung disk, reason not to lead or new address to report. */
+    boolean needsNoHeartbeats() {
         return isPossible()
-                && server.commitIndex() == server.log.lastIndex()
-                && !server.outbox.hasPendingWrites()
                 && !isDiskHung()
                 && !server.isBehind
                 && server.unrecordedAddress().isEmpty();
+    }
+
+    /** Whether this server may become quiet: it {@link #needsNoHeartbeats}, and its log is committed and durable. */
+    boolean isIdle() {
+        return server.commitIndex() == server.log.lastIndex()
+                && !server.outbox.hasPendingWrites()
+                && needsNoHeartbeats();
     }
 
     int heartbeatFactor() {
@@ -103,13 +107,28 @@ final class Quiescence {
         return Math.min(HEARTBEATS_PER_PAUSE * server.heartbeatInterval(), server.electionTimeout() / 2);
     }
 
+    /** Whether a leader on this peer may pause its heartbeats. */
+    boolean mayPause(NodeId leader) {
+        return isPossible() && isBeating(leader);
+    }
+
+    /** Records that the leader has committed all entries of this log, and has this server's acknowledgement of them. */
+    void committed() {
+        committedAt = server.now();
+    }
+
+    /** See {@link RaftCore#committedAt}. */
+    long committedAt() {
+        return committedAt;
+    }
+
     /**
      * The election deadline of a follower that hears from {@code leader} now. If that leader may pause, the earliest
      * deadline is later by a pause, so that the follower tolerates the same delays as with regular heartbeats. The
      * latest deadline is still two election timeouts away.
      */
     long electionDeadline(NodeId leader) {
-        long pause = isPossible() && isBeating(leader) ? longestPause() : 0;
+        long pause = mayPause(leader) ? longestPause() : 0;
         long timeout = server.electionTimeout();
         return server.now() + timeout + pause + server.random.nextLong(timeout - pause);
     }

@@ -14,6 +14,7 @@ final class PublishedStatus {
 
     private volatile NodeStatus status;
     private volatile long lastTerm;
+    private volatile long committedAt = Long.MIN_VALUE;
 
     @Inject
     PublishedStatus(RaftCore core, SnapshotInstaller snapshotInstaller) {
@@ -27,6 +28,7 @@ final class PublishedStatus {
     void publish() {
         lastTerm = core.lastTerm();
         status = withLastApplied(core.status(0));
+        committedAt = core.committedAt();
     }
 
     NodeStatus ofLastTurn() {
@@ -36,6 +38,11 @@ final class PublishedStatus {
     /** The term of the last entry in the log. */
     long lastTerm() {
         return lastTerm;
+    }
+
+    /** See {@link RaftCore#committedAt}. */
+    long committedAt() {
+        return committedAt;
     }
 
     /** Adds the index of the last applied entry, which the core does not track. */

@@ -148,19 +148,37 @@ class QuietTest {
     }
 
     @Test
-    void aLeaderDoesNotPauseWithALeaseALaggingFollowerOrAHostThatDoesNotBeat() {
+    void aLeaderDoesNotPauseWithALeaseOrAHostThatDoesNotBeat() {
         assertThat(receiversOfHeartbeats(
                         hosted(MEMBERS.withLeaseMillis(500)).start().leads().timesOut()))
                 .containsExactly(N2, N3);
 
-        TestCore ahead = hosted(MEMBERS).start().leads();
-        ahead.proposes("x");
-        ahead.commitsWith(N2);
-        assertThat(receiversOfHeartbeats(ahead.timesOut())).containsExactly(N2, N3);
-
         loneNodes.add(N3);
         assertThat(receiversOfHeartbeats(hosted(MEMBERS).start().leads().timesOut()))
                 .containsExactly(N2, N3);
+    }
+
+    @Test
+    void entriesInFlightAllowOnePauseAndAreThenInquiredAfterAsEarlyAsWithoutIt() {
+        TestCore leader = hosted(MEMBERS).start().leads();
+        long sent = leader.now();
+        leader.proposes("x");
+        leader.commitsWith(N2);
+        assertThat(leader.timesOut()).isEmpty();
+        assertThat(receiversOfHeartbeats(leader.timesOut())).containsExactly(N2, N3);
+        leader.acknowledgesEverything(N2);
+        leader.receives(N3, Given.acceptedInRound(2, leader.latestRound(), "2@2"));
+
+        assertThat(only(Effect.Replicate.class, leader.timesOut()))
+                .anyMatch(each -> each.to().equals(N3) && each.round() == Inquiry.ROUND);
+        assertThat(leader.now() - sent).isEqualTo(500_000_000L);
+    }
+
+    @Test
+    void aCommandThatWakesALeaderBeginsAPauseWithoutATimer() {
+        TestCore leader = quietLeader();
+        assertThat(only(Effect.Replicate.class, leader.proposes("x"))).hasSize(2);
+        assertThat(leader.millisUntilDeadline()).isEqualTo(400);
     }
 
     @Test
@@ -188,6 +206,14 @@ class QuietTest {
                     .contains(N2, N3);
             assertThat(leader.millisUntilDeadline()).isEqualTo(100);
         }
+    }
+
+    @Test
+    void aClosedConnectionEndsTheWaitForTheAcknowledgementOfAMark() {
+        TestCore leader = hosted(MEMBERS).start().leads();
+        acknowledges(leader, N2, idles(leader, N2, N3));
+        assertThat(receiversOfHeartbeats(leader.steps(new Input.Disconnected(N3))))
+                .containsExactly(N3);
     }
 
     @Test
@@ -235,6 +261,44 @@ class QuietTest {
         assertThat(leader.millisUntilDeadline()).isEqualTo(300);
     }
 
+    private TestCore followerThatHasAcknowledged(String... entries) {
+        TestCore follower = follower();
+        follower.receives(N2, Given.append(1, "1@1", 1, entries));
+        follower.persistsEverything();
+        return follower;
+    }
+
+    @Test
+    void aFollowerDoesNotAnswerTheNoticeThatItsWholeLogIsCommittedButTheNextHeartbeat() {
+        TestCore follower = followerThatHasAcknowledged("2@1");
+        assertThat(follower.receives(N2, heartbeat(1, "2@1", 2))).containsExactly(Given.commit(2));
+        assertThat(messages(follower.receives(N2, heartbeat(1, "2@1", 2)))).hasSize(1);
+    }
+
+    @Test
+    void aFollowerAnswersACommitThatMayAlsoBeAReadAnInquiryOrOneOfManyHeartbeats() {
+        for (Message request : List.of(
+                new Message.AppendEntries(1, 1, at("3@1"), List.of(), 3),
+                new Message.AppendEntries(1, Inquiry.ROUND, at("3@1"), List.of(), 3),
+                heartbeat(1, "3@1", 2),
+                heartbeat(1, "2@1", 3))) {
+            assertThat(messages(followerThatHasAcknowledged("2@1", "3@1").receives(N2, request)))
+                    .as("%s", request)
+                    .hasSize(1);
+        }
+    }
+
+    @Test
+    void aFollowerAnswersTheCommitOfANewLeaderOrOfAStandaloneNode() {
+        TestCore follower = followerThatHasAcknowledged("2@1");
+        follower.receives(N3, heartbeat(2, "2@1", 2));
+        assertThat(messages(follower.persistsEverything())).hasSize(1);
+
+        loneNodes.add(N2);
+        assertThat(messages(followerThatHasAcknowledged("2@1").receives(N2, heartbeat(1, "2@1", 2))))
+                .hasSize(1);
+    }
+
     @Test
     void aFollowerAllowsForAPauseWithinItsUsualTwoElectionTimeouts() {
         assertThat(follower().millisUntilDeadline()).isEqualTo(1_400);
@@ -254,7 +318,8 @@ class QuietTest {
         Mark mark = new Mark(2, 1, at("2@2"));
         assertThat(marks).containsExactly(send(N2, mark), send(N3, mark));
         acknowledges(leader, N2, marks);
-        assertThat(leader.millisUntilDeadline()).isEqualTo(100);
+        assertThat(leader.isQuiet()).isFalse();
+        assertThat(leader.millisUntilDeadline()).isEqualTo(400);
 
         assertThat(leader.timesOut()).isEqualTo(marks);
         acknowledges(leader, N3, marks);
