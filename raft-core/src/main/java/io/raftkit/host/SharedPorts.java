@@ -27,20 +27,14 @@ public final class SharedPorts implements AutoCloseable, RiskSource {
     private final SharedLimits limits;
     private final SharedTransport transport;
     private final HostWatch watch;
-    private final EventLoops own;
-    private final EventLoop disk;
     private final ActiveVersions versions = new ActiveVersions();
 
     SharedPorts(HostSettings settings, HostPorts ports) {
         this.settings = settings;
         this.log = ports.log();
-        this.loops = new SharedLoops(settings.id(), settings.limits(), ports.loops());
+        this.loops = new SharedLoops(settings.id(), settings.limits(), ports.loops(), ports.transport()::openLoop);
         this.limits = new SharedLimits(settings.limits(), loops.clock());
-        this.own = loops.own();
-        this.disk = own.open(settings.id() + "-disk");
-        String raft = settings.id() + "-raft";
-        this.transport = new SharedTransport(
-                ports.transport(), ports.transport().openLoop(raft).orElseGet(() -> own.open(raft)));
+        this.transport = new SharedTransport(ports.transport(), loops.raft());
         this.watch = new HostWatch(
                 settings.id(),
                 settings.config(),
@@ -51,7 +45,7 @@ public final class SharedPorts implements AutoCloseable, RiskSource {
     /** Recovers the log that all groups share, and returns the host's {@link Incarnation}. */
     Incarnation recover(DiskListener listener) {
         return log.recover(
-                new SharedLog.Context(settings.deployment(), settings.id(), disk, listener, settings.newRandom()));
+                new SharedLog.Context(settings.deployment(), settings.id(), disk(), listener, settings.newRandom()));
     }
 
     void listen(Incarnation incarnation) {
@@ -69,11 +63,11 @@ public final class SharedPorts implements AutoCloseable, RiskSource {
 
     /** The event loops for work that belongs to no group. */
     public EventLoops ownLoops() {
-        return own;
+        return loops.own();
     }
 
     EventLoop disk() {
-        return disk;
+        return loops.disk();
     }
 
     Transport transportOf(GroupId group) {

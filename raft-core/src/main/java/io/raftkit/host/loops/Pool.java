@@ -9,6 +9,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -45,6 +46,8 @@ final class Pool {
     private final int parallelism;
     private final int maxThreads;
     private final EventLoop clock;
+    private final Executor handover;
+    private final Runnable wake = this::wakeIfNeeded;
     private final Queue<Lane> ready = new ConcurrentLinkedQueue<>();
     private final AtomicInteger searching = new AtomicInteger();
 
@@ -52,6 +55,7 @@ final class Pool {
     private volatile int active;
     private volatile int allowed;
     private volatile boolean isClosed;
+    private volatile boolean isWatched;
 
     // Guarded by this object.
     private final List<Worker> workers = new ArrayList<>();
@@ -59,7 +63,6 @@ final class Pool {
     /** The most recently parked worker is woken first: its caches are warm, and the others can end. */
     private final Deque<Worker> parked = new ArrayDeque<>();
 
-    private boolean isWatched;
     private boolean wasUsed;
     private boolean cannotStartThreads;
 
@@ -72,19 +75,28 @@ final class Pool {
      *
      * @param parallelism the maximum number of active threads while none is blocked
      * @param clock runs the watchdog; its tasks never block
+     * @param handover wakes a thread for a lane, perhaps later
      */
-    Pool(String name, int parallelism, int maxThreads, EventLoop clock) {
+    Pool(String name, int parallelism, int maxThreads, EventLoop clock, Executor handover) {
         this.name = name;
         this.parallelism = Math.min(parallelism, maxThreads);
         this.maxThreads = maxThreads;
         this.clock = clock;
+        this.handover = handover;
         this.allowed = this.parallelism;
     }
 
-    /** Queues a lane to run on a thread, behind the lanes that wait already. */
+    /**
+     * Queues a lane to run on a thread, behind the lanes that wait already. The wake-up may be delayed only while the
+     * watchdog runs, whose next tick makes up for a handover that is blocked or closed.
+     */
     void submit(Lane lane) {
         ready.add(lane);
-        wakeIfNeeded();
+        if (!isWatched) {
+            wakeIfNeeded();
+        } else if (needsThread()) {
+            handover.execute(wake);
+        }
     }
 
     private boolean needsThread() {

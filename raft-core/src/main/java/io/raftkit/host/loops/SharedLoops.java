@@ -9,10 +9,12 @@ import io.raftkit.spi.EventLoops;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.MDC;
 
@@ -46,6 +48,8 @@ public final class SharedLoops implements AutoCloseable {
     private final boolean isGiven;
     private final EventLoops own;
     private final EventLoop clock;
+    private final EventLoop disk;
+    private final EventLoop raft;
     private final Pool apply;
     private final Pool io;
     private final Pool snapshot;
@@ -54,18 +58,53 @@ public final class SharedLoops implements AutoCloseable {
     /** The application-supplied loops that all groups share, by purpose. */
     private final Map<String, EventLoop> shared = new ConcurrentHashMap<>();
 
-    /** Creates loops that run on {@code given} or, if that is null, on the host's own thread pools. */
-    public SharedLoops(NodeId host, HostLimits limits, @Nullable EventLoops given) {
+    /**
+     * Creates loops that run on {@code given} or, if that is null, on the host's own thread pools.
+     *
+     * @param ofTransport opens the transport's own loop by its name, if the transport has one
+     */
+    public SharedLoops(
+            NodeId host,
+            HostLimits limits,
+            @Nullable EventLoops given,
+            Function<String, Optional<EventLoop>> ofTransport) {
         this.host = host;
         this.isGiven = given != null;
         this.own = given == null ? new ThreadEventLoops() : given;
         this.clock = own.open(host + "-timer");
-        String prefix = "raftkit-" + host;
-        this.apply = new Pool(prefix + "-apply", limits.threads(), limits.maxThreads(), clock);
-        this.io = new Pool(prefix + "-io", Math.max(MIN_IO_THREADS, limits.threads()), limits.maxThreads(), clock);
-        this.snapshot = new Pool(prefix + "-snapshot", limits.maxSnapshots(), limits.maxThreads(), clock);
+        this.disk = new DeferredLoop(own.open(host + "-disk"), this::handOver);
+        this.raft = ofTransport.apply(host + "-raft").orElseGet(() -> own.open(host + "-raft"));
+        this.apply = pool("apply", limits.threads(), limits.maxThreads());
+        this.io = pool("io", Math.max(MIN_IO_THREADS, limits.threads()), limits.maxThreads());
+        this.snapshot = pool("snapshot", limits.maxSnapshots(), limits.maxThreads());
         int queryThreads = (int) Math.min(limits.maxThreads(), (long) QUERIES_PER_THREAD * limits.threads());
-        this.query = new Pool(prefix + "-query", limits.threads(), queryThreads, clock);
+        this.query = pool("query", limits.threads(), queryThreads);
+    }
+
+    private Pool pool(String purpose, int parallelism, int maxThreads) {
+        return new Pool("raftkit-" + host + "-" + purpose, parallelism, maxThreads, clock, this::handOver);
+    }
+
+    /**
+     * Wakes another thread. The raft loop first steps the other groups that wait for it, so that one wake-up and one
+     * sync serve all of them. A thread that is woken for each group preempts the raft loop, and soon parks again.
+     */
+    private void handOver(Runnable wake) {
+        if (raft.isCurrentThread()) {
+            raft.execute(wake);
+        } else {
+            wake.run();
+        }
+    }
+
+    /** The raft loop of all groups. */
+    public EventLoop raft() {
+        return raft;
+    }
+
+    /** The loop that writes the shared log. */
+    public EventLoop disk() {
+        return disk;
     }
 
     /** The loops of the host itself, with a thread each. */

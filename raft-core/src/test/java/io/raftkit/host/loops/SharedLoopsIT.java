@@ -18,6 +18,7 @@ import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -35,7 +36,7 @@ class SharedLoopsIT {
     private static final long HOUR = Duration.ofHours(1).toNanos();
 
     private final SharedLoops shared =
-            new SharedLoops(NodeId.of("h"), HostLimits.builder().threads(1).build(), null);
+            new SharedLoops(NodeId.of("h"), HostLimits.builder().threads(1).build(), null, name -> Optional.empty());
     private final List<EventLoops> views = new ArrayList<>();
     private final CompletableFuture<Void> release = new CompletableFuture<>();
 
@@ -138,7 +139,7 @@ class SharedLoopsIT {
     @Test
     void atTheLimitOfThreadsOtherGroupsWaitUntilATaskEnds() throws Exception {
         ManualLoop clock = new ManualLoop();
-        Pool pool = new Pool("raftkit-h-apply", 1, 3, clock);
+        Pool pool = new Pool("raftkit-h-apply", 1, 3, clock, Runnable::run);
         List<Lane> lanes = IntStream.range(0, 4)
                 .mapToObj(i -> new Lane("h/g" + i + "-apply", "g" + i, pool, clock))
                 .toList();
@@ -165,9 +166,43 @@ class SharedLoopsIT {
     }
 
     @Test
+    void theRaftLoopStepsItsWaitingGroupsBeforeItWakesTheDiskLoop() throws Exception {
+        AtomicInteger stepped = new AtomicInteger();
+        CompletableFuture<Integer> steppedBeforeWrite = new CompletableFuture<>();
+        shared.raft().execute(release::join);
+        shared.raft().execute(() -> shared.disk().execute(() -> steppedBeforeWrite.complete(stepped.get())));
+        IntStream.range(0, 100_000).forEach(group -> shared.raft().execute(stepped::incrementAndGet));
+        release.complete(null);
+        assertThat(steppedBeforeWrite.get(30, SECONDS)).isEqualTo(100_000);
+    }
+
+    @Test
+    void theWatchdogWakesAThreadIfTheHandoverIsBlocked() throws Exception {
+        ManualLoop clock = new ManualLoop();
+        List<Runnable> blocked = new CopyOnWriteArrayList<>();
+        Pool pool = new Pool("raftkit-h-apply", 2, 2, clock, blocked::add);
+        Lane first = new Lane("h/a-apply", "a", pool, clock);
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        first.execute(() -> {
+            begun.complete(null);
+            release.join();
+        });
+        begun.get(30, SECONDS); // an idle pool needs no handover
+
+        CompletableFuture<Integer> second =
+                CompletableFuture.supplyAsync(() -> 2, new Lane("h/b-apply", "b", pool, clock)::execute);
+        assertThat(blocked).hasSize(1);
+        assertThat(pool.threads()).isEqualTo(1);
+        clock.passTime();
+        assertThat(second.get(30, SECONDS)).isEqualTo(2);
+        release.complete(null);
+        pool.close();
+    }
+
+    @Test
     void aGroupWithEndlessWorkTakesTurnsWithOthersOnOneThread() throws Exception {
         ManualLoop clock = new ManualLoop();
-        Pool pool = new Pool("raftkit-h-apply", 1, 1, clock);
+        Pool pool = new Pool("raftkit-h-apply", 1, 1, clock, Runnable::run);
         Lane busy = new Lane("h/busy-apply", "busy", pool, clock);
         busy.execute(new Runnable() {
             @Override
@@ -234,7 +269,7 @@ class SharedLoopsIT {
     @Test
     void timersOfAClosedGroupDoNotKeepItOnTheHeap() throws Exception {
         VirtualLoop given = new VirtualLoop();
-        SharedLoops virtual = new SharedLoops(NodeId.of("v"), HostLimits.DEFAULTS, given);
+        SharedLoops virtual = new SharedLoops(NodeId.of("v"), HostLimits.DEFAULTS, given, name -> Optional.empty());
         WeakReference<Object> onPool = closedWithTimer(view("a"));
         WeakReference<Object> onGiven = closedWithTimer(virtual.view(GroupId.of("a"), false));
         await("the groups to be collected", () -> {
