@@ -66,9 +66,13 @@ final class LeaderQuiescence {
         }
     }
 
-    /** Whether the leader may pause or mark: a majority is reachable, and each reachable follower's host beats. */
+    /**
+     * Whether the leader may pause or mark: no read is pending, a majority is reachable, and each reachable follower
+     * runs on a host that sends heartbeats.
+     */
     boolean mayRelyOnHosts() {
         return server.quiescence.needsNoHeartbeats()
+                && reads.isEmpty()
                 && server.quorum().holds(followers::isReachable)
                 && followers.reachablePeers().stream().allMatch(server.quiescence::isBeating);
     }
@@ -78,7 +82,6 @@ final class LeaderQuiescence {
         long interval = server.config.heartbeatInterval().toNanos();
         return server.now() - activeAt >= Quiescence.HEARTBEATS_PER_PAUSE * interval
                 && server.quiescence.isIdle()
-                && reads.isEmpty()
                 && followers.reachablePeers().stream()
                         .allMatch(id -> followers.matchIndex(id) == server.log.lastIndex());
     }
@@ -95,8 +98,7 @@ final class LeaderQuiescence {
         long since = server.now() - server.outbox.oldestWriteWaits();
         for (NodeId id : reachable) {
             Progress follower = Objects.requireNonNull(followers.get(id));
-            long committedThere = Math.min(server.commitIndex(), follower.matchIndex());
-            if (follower.state() != Progress.State.REPLICATE || follower.announcedCommit < committedThere) {
+            if (follower.state() != Progress.State.REPLICATE || followers.lacksCommit(follower)) {
                 return false;
             }
             since = Math.min(since, Math.min(follower.lastSentAt, follower.awaitedSince()));
@@ -109,6 +111,11 @@ final class LeaderQuiescence {
         reachable.forEach(id -> Objects.requireNonNull(followers.get(id)).pausedUntil = end);
         followers.heartbeatExcept(reachable);
         return true;
+    }
+
+    /** Whether a pause delays a commit index that a follower could apply. */
+    boolean withholdsCommit() {
+        return server.now() < pausedUntil && followers.anyLacksCommit();
     }
 
     long pausedUntil() {
@@ -129,11 +136,10 @@ final class LeaderQuiescence {
 
     /**
      * Sends a {@link QuietMessage.Mark} to the reachable followers, and an ordinary heartbeat to the others. Marks are
-     * repeated in the same round until the leader is quiet, because an answer may come late.
-     *
-     * @return when the next heartbeat or mark is due. A leader that is already quiet stays quiet until then
+     * repeated in the same round until the leader is quiet, because an answer may take longer than a heartbeat
+     * interval.
      */
-    long mark() {
+    void mark() {
         if (round == NO_ROUND || isQuiet) {
             round = reads.next();
         }
@@ -144,14 +150,6 @@ final class LeaderQuiescence {
         awaited.forEach(id -> server.outbox.send(id, mark));
         followers.heartbeatExcept(awaited);
         sentHeartbeats();
-        if (awaited.isEmpty()) {
-            return rest();
-        }
-        if (isQuiet) {
-            return server.now() + server.electionTimeout();
-        }
-        pausedUntil = server.now() + server.quiescence.longestPause();
-        return pausedUntil;
     }
 
     /**
@@ -181,7 +179,6 @@ final class LeaderQuiescence {
     long rest() {
         long next = isQuiet ? server.quiescence.nextMarkAt() : server.quiescence.firstMarkAt();
         isQuiet = true;
-        pausedUntil = Long.MIN_VALUE;
         return next;
     }
 

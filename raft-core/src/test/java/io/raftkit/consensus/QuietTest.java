@@ -209,11 +209,23 @@ class QuietTest {
     }
 
     @Test
-    void aClosedConnectionEndsTheWaitForTheAcknowledgementOfAMark() {
+    void aCommitBehindWhichEntriesAreInFlightReachesTheFollowersWithinAHeartbeatInterval() {
+        TestCore leader = pausedLeader();
+        leader.proposes("x");
+        leader.proposes("y");
+        leader.persistsEverything();
+        leader.receives(N2, Given.accepted(2, at("3@2")));
+        assertThat(leader.millisUntilDeadline()).isEqualTo(100);
+        assertThat(leader.timesOut()).contains(Given.notice(N2, "3@2"));
+    }
+
+    @Test
+    void aLeaderRepeatsAnUnansweredReadRoundInsteadOfPausing() {
+        roundTrip = ReadRounds.ASK_ALL_AFTER_NANOS + 1;
         TestCore leader = hosted(MEMBERS).start().leads();
-        acknowledges(leader, N2, idles(leader, N2, N3));
-        assertThat(receiversOfHeartbeats(leader.steps(new Input.Disconnected(N3))))
-                .containsExactly(N3);
+        leader.reads(request("n1", "a"));
+        assertThat(receiversOfHeartbeats(leader.timesOut())).containsExactly(N2, N3);
+        assertThat(leader.millisUntilDeadline()).isEqualTo(100);
     }
 
     @Test
@@ -318,8 +330,7 @@ class QuietTest {
         Mark mark = new Mark(2, 1, at("2@2"));
         assertThat(marks).containsExactly(send(N2, mark), send(N3, mark));
         acknowledges(leader, N2, marks);
-        assertThat(leader.isQuiet()).isFalse();
-        assertThat(leader.millisUntilDeadline()).isEqualTo(400);
+        assertThat(leader.millisUntilDeadline()).isEqualTo(100);
 
         assertThat(leader.timesOut()).isEqualTo(marks);
         acknowledges(leader, N3, marks);
