@@ -118,6 +118,11 @@ final class LeaderQuiescence {
         return server.now() < pausedUntil && followers.anyLacksCommit();
     }
 
+    /** When the next heartbeat would be due without the current pause. */
+    long nextOmitted() {
+        return server.now() + 1 + (pausedUntil - server.now() - 1) % server.heartbeatInterval();
+    }
+
     long pausedUntil() {
         return pausedUntil;
     }

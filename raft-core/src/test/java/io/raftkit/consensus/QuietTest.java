@@ -209,13 +209,13 @@ class QuietTest {
     }
 
     @Test
-    void aCommitBehindWhichEntriesAreInFlightReachesTheFollowersWithinAHeartbeatInterval() {
-        TestCore leader = pausedLeader();
+    void aCommitBehindWhichEntriesAreInFlightReachesTheFollowersWithTheNextRegularHeartbeat() {
+        TestCore leader = pausedLeader().after(130);
         leader.proposes("x");
         leader.proposes("y");
         leader.persistsEverything();
         leader.receives(N2, Given.accepted(2, at("3@2")));
-        assertThat(leader.millisUntilDeadline()).isEqualTo(100);
+        assertThat(leader.millisUntilDeadline()).isEqualTo(70);
         assertThat(leader.timesOut()).contains(Given.notice(N2, "3@2"));
     }
 
