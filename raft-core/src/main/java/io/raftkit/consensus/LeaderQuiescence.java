@@ -77,7 +77,7 @@ final class LeaderQuiescence {
                 && followers.reachablePeers().stream().allMatch(server.quiescence::isBeating);
     }
 
-    /** Whether the group has been inactive for long enough to become quiet, and reachable followers have all entries. */
+    /** Whether the group has been inactive for long enough to become quiet, and no reachable follower lags. */
     boolean isMarkDue() {
         long interval = server.config.heartbeatInterval().toNanos();
         return server.now() - activeAt >= Quiescence.HEARTBEATS_PER_PAUSE * interval
