@@ -228,6 +228,18 @@ class QuietTest {
         assertThat(leader.millisUntilDeadline()).isEqualTo(100);
     }
 
+    /** A member without data answers each heartbeat with such a message, so the two would never stop. */
+    @Test
+    void messagesThatEndAPauseCauseOneRoundOfHeartbeatsOrMarksPerInterval() {
+        TestCore marking = hosted(MEMBERS).start().leads();
+        idles(marking, N2, N3);
+        for (TestCore leader : List.of(marking, pausedLeader())) {
+            leader.receives(N2, new Wake());
+            assertThat(leader.receives(N2, new Wake())).isEmpty();
+            assertThat(leader.millisUntilDeadline()).isEqualTo(100);
+        }
+    }
+
     @Test
     void aMemberThatIsDownGetsHeartbeatsDuringAPause() {
         TestCore leader = hosted(MEMBERS).start().leads();
