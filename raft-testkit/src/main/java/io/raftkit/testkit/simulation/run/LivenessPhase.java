@@ -322,11 +322,12 @@ final class LivenessPhase {
 
     /** Whether the node should not lead, because it differs from a majority or rebuilds its state. */
     private boolean isUnfitToLead(SimulatedNode node) {
+        return unfitness(node) != Unfitness.NONE;
+    }
+
+    private Unfitness unfitness(SimulatedNode node) {
         String reason = node.raft().map(raft -> raft.health().reason()).orElse("");
-        return reason.contains(" is outvoted, so it is not ready")
-                || reason.contains(node.id() + " differs from ")
-                || cluster.extension().isContradicted(node.id())
-                || reason.contains(" is rebuilding its state");
+        return Unfitness.of(node.id(), reason, cluster.extension().isContradicted(node.id()));
     }
 
     /** Whether there is a leader, and no voter that is intact and fit to lead has a higher priority. */
@@ -346,19 +347,19 @@ final class LivenessPhase {
     private void leadershipStaysStable() {
         SimulatedNode leader = leader();
         long repairs = cluster.extension().repairSteps();
-        boolean wasUnfit = isUnfitToLead(leader);
-        boolean[] isUnfit = {false};
+        Unfitness before = unfitness(leader);
+        boolean[] hasTurnedUnfit = {false};
         long term = leader.status().map(NodeStatus::term).orElse(0L);
         NodeId[] campaigning = {null};
         for (int wait = 0; wait < WAITS_WITHOUT_CHANGE && campaigning[0] == null; wait++) {
             run(1, () -> {
-                isUnfit[0] |= leader.status().map(NodeStatus::term).orElse(0L) > term && isUnfitToLead(leader);
+                hasTurnedUnfit[0] |=
+                        leader.status().map(NodeStatus::term).orElse(0L) > term && unfitness(leader).exceeds(before);
                 return false; // terms never decrease, so no election is missed
             });
             statuses().stream().filter(each -> each.term() > term).forEach(each -> campaigning[0] = each.id());
         }
-        if (campaigning[0] != null
-                && ((!wasUnfit && isUnfit[0]) || cluster.extension().repairSteps() > repairs)) {
+        if (campaigning[0] != null && (hasTurnedUnfit[0] || cluster.extension().repairSteps() > repairs)) {
             waitFor(WAITS_TO_ELECT, "a successor of the unfit leader", this::hasLeader);
             leadershipStaysStable();
         } else if (campaigning[0] != null) {
