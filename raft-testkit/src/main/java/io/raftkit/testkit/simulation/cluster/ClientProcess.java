@@ -5,6 +5,7 @@ import io.raftkit.RaftAccess;
 import io.raftkit.RaftNode;
 import io.raftkit.error.NodeStoppedException;
 import io.raftkit.error.OutcomeUnknownException;
+import io.raftkit.error.OverloadedException;
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClockReading;
@@ -12,6 +13,7 @@ import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Published;
+import io.raftkit.phrases.Causes;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.SessionLink;
 import io.raftkit.testkit.simulation.environment.Draw;
@@ -29,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A simulated client process that runs no node. Its sessions reach the cluster like those of the raft-client module:
- * through one server, and through the next one after a failure. Requests over one connection arrive in their order;
- * when it breaks, requests and answers on it are lost.
+ * through one server, and through the next one after a failure other than overload. Requests over one connection arrive
+ * in their order; when it breaks, requests and answers on it are lost.
  */
 public final class ClientProcess implements RaftAccess, SessionLink, VirtualTime.Owner, Observer {
     private static final int TIMEOUTS_PER_REQUEST = 4;
@@ -84,7 +86,7 @@ public final class ClientProcess implements RaftAccess, SessionLink, VirtualTime
         int connection = preferred;
         CompletableFuture<Applied> answer = new CompletableFuture<>();
         var unused = answer.whenComplete((applied, failure) -> {
-            if (failure != null) {
+            if (failure != null && !(Causes.of(failure) instanceof OverloadedException)) {
                 leave(connection);
             }
         });
