@@ -353,8 +353,8 @@ final class LivenessPhase {
         NodeId[] campaigning = {null};
         for (int wait = 0; wait < WAITS_WITHOUT_CHANGE && campaigning[0] == null; wait++) {
             run(1, () -> {
-                hasTurnedUnfit[0] |=
-                        leader.status().map(NodeStatus::term).orElse(0L) > term && unfitness(leader).exceeds(before);
+                hasTurnedUnfit[0] |= leader.status().map(NodeStatus::term).orElse(0L) > term
+                        && unfitness(leader).exceeds(before);
                 return false; // terms never decrease, so no election is missed
             });
             statuses().stream().filter(each -> each.term() > term).forEach(each -> campaigning[0] = each.id());
