@@ -16,6 +16,7 @@ module io.raftkit.transport.netty {
     // Only ConnectionSecurity is API.
     exports io.raftkit.transport.netty.tls;
     exports io.raftkit.transport.netty.wire to
+            io.raftkit.cli,
             io.raftkit.client,
             io.raftkit.server;
 }
