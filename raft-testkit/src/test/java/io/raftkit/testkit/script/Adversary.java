@@ -52,7 +52,7 @@ final class Adversary {
             case CRASH -> at(leaderOrAny(), this::crash);
             case START -> start(explored.names.get(random.nextInt(explored.names.size())));
             case WIPE -> at(this::mayLoseItsDisk, this::wipe);
-            case LOSE -> at(server -> true, victim -> new LostTail(explored, victim).play(random));
+            case LOSE -> at(server -> mayLoseEntries(), victim -> new LostTail(explored, victim).play(random));
             case HANG -> at(ScriptedServer::isWorking, this::hang);
             case SYNC ->
                 at(server -> server.isUp() && (server.running().isWriting() || !server.isWorking()), this::sync);
@@ -256,6 +256,11 @@ final class Adversary {
                         default -> List.of("join", name, others);
                     });
         }
+    }
+
+    /** Only the roll call lets a cluster survive that. */
+    private boolean mayLoseEntries() {
+        return explored.cluster.settings().distrustsLogs();
     }
 
     /** Whether the others are a majority of the committed configuration, and of each that a server uses or has stored. */

@@ -106,6 +106,8 @@ final class Opening {
         if (random.nextBoolean()) {
             explored.command("split");
         }
-        explored.command("rollcall");
+        if (!hasLeases || random.nextBoolean()) { // its wait hides a restarted voter that breaks the promise of a lease
+            explored.command("rollcall");
+        }
     }
 }
