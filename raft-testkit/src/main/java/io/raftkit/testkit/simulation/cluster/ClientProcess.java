@@ -131,9 +131,11 @@ public final class ClientProcess implements RaftAccess, SessionLink, VirtualTime
         if (raft == null) {
             reply(answer, null, new NodeStoppedException(server.id() + " is down"));
         } else {
-            var unused = raft.sessions()
-                    .applyRequest(request)
-                    .whenComplete((applied, failure) -> reply(answer, applied, failure));
+            var unused = raft.sessions().applyRequest(request).whenComplete((applied, failure) -> {
+                if (server.pausedUntil() <= cluster.time().now()) { // a paused process cannot even refuse
+                    reply(answer, applied, failure);
+                }
+            });
         }
     }
 

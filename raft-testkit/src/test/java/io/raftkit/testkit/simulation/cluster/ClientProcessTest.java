@@ -35,6 +35,24 @@ class ClientProcessTest {
         assertThat(answers).allMatch(answer -> answer.isDone() && !answer.isCompletedExceptionally());
     }
 
+    /** The requests that fill a paused server never time out, so its refusals would keep the client for good. */
+    @Test
+    void aClientLeavesAPausedServerThatIsFull() {
+        SimulatedCluster cluster = clusterWithRoomForOneRequest();
+        ClientProcess client = new ClientProcess(cluster, new SplittableRandom(2));
+        CompletableFuture<Session> session = Session.open(client, Duration.ofSeconds(60));
+        cluster.run(10 * SECOND, session::isDone);
+        SimulatedNode paused = cluster.node(client.server());
+        paused.pause(1_000 * SECOND);
+        var unused = paused.raft().orElseThrow().propose(Bytes.utf8("x".repeat(256)));
+
+        CompletableFuture<Bytes> answer = session.join().propose(Bytes.utf8("a command"));
+        cluster.run(40 * SECOND, answer::isDone);
+
+        assertThat(answer).isCompleted();
+        assertThat(client.server()).isNotEqualTo(paused.id());
+    }
+
     private static SimulatedCluster clusterWithRoomForOneRequest() {
         ClusterSettings healthy = ClusterSettings.healthy(3);
         RaftConfig config = healthy.config().toBuilder()
