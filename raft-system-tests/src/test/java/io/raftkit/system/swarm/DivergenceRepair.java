@@ -18,6 +18,7 @@ final class DivergenceRepair {
     private static final int LONGEST_BURST = 32;
 
     private static final String GIVE_UP_STATE = "To give up that state without a copy";
+    private static final String INJECTED_ERROR = "InjectedIOException";
     private static final Pattern SAVED_COPY = Pattern.compile("then delete the backup (\\S+\\.backup)");
 
     private final Swarm swarm;
@@ -151,14 +152,18 @@ final class DivergenceRepair {
         }
     }
 
-    /** A node that has a directory must also be able to save its state, unless its files were corrupt. */
+    /** A node that has a directory must also be able to save its state, unless its files were corrupt or failed. */
     private void deleteCopiesAsAdvised(Replica replica) {
         if (!swarm.savesStateCopies) {
             return;
         }
         String risks = replica.node().map(node -> node.risks().toString()).orElse("");
+        boolean hasFailedByItself = replica.node().stream()
+                .flatMap(node -> node.risks().stream())
+                .map(Risk::description)
+                .anyMatch(risk -> risk.contains(GIVE_UP_STATE) && !risk.contains(INJECTED_ERROR));
         replica.group.expect(
-                !risks.contains(GIVE_UP_STATE) || replica.ofState.wasPresent() || replica.ofSnapshot.wasPresent(),
+                !hasFailedByItself || replica.ofState.wasPresent() || replica.ofSnapshot.wasPresent(),
                 "Disputed State Is Saved",
                 () -> replica + " has a directory for its state, but reports " + risks);
         for (Matcher copy = SAVED_COPY.matcher(risks); copy.find(); ) {
