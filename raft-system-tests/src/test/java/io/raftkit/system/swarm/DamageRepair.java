@@ -15,6 +15,9 @@ final class DamageRepair {
     private final Set<Replica> restarted = new HashSet<>();
     private @Nullable Backup advised;
 
+    /** How often the operator has restarted a running node, as its advice says. */
+    long restarts;
+
     DamageRepair(Swarm swarm) {
         this.swarm = swarm;
     }
@@ -23,6 +26,7 @@ final class DamageRepair {
     void follow(Replica replica, RaftNode node, int age) {
         if (age % ROUNDS_TO_REPAIR == 0 && !swarm.hasFaults() && isBeyondRepair(replica)) {
             restoreUnlessFirstRestart(replica, node.risks().toString());
+            restarts++;
             swarm.restart(replica.machine);
         }
         replica.ofSnapshot.removeFilesSetAside();

@@ -154,7 +154,7 @@ public final class Swarm implements Extension {
 
     @Override
     public long repairSteps() {
-        return operator.differences.steps;
+        return operator.differences.steps + operator.damage.restarts;
     }
 
     @Override

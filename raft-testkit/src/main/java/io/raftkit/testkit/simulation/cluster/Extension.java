@@ -37,7 +37,7 @@ public interface Extension {
      */
     default void afterFaults(Runnable stopClients) {}
 
-    /** How many steps an operator has taken to repair replicas that differ. They may move the leadership. */
+    /** How many steps an operator has taken to repair differing or corrupt replicas. They may cause an election. */
     default long repairSteps() {
         return 0;
     }
