@@ -196,6 +196,24 @@ class OverloadTest {
         assertThat(batches.quantileMillis(1)).isLessThan(before + hardware.oneWay.toMillis());
     }
 
+    /** The stalled command is alone, so its latency passes for that of an idle cluster. */
+    @ParameterizedTest
+    @ValueSource(ints = {400, 600, 900})
+    void anOverloadThatBeginsWithAStallIsStillServed(int stallMillis) {
+        start(RaftConfig.DEFAULTS.toBuilder()
+                .requestTimeout(Duration.ofSeconds(1))
+                .build());
+        hardware.linkNanosPerByte = 800;
+        var send = sender("leader", COMMAND);
+        disks.values().forEach(disk -> disk.sync = Duration.ofMillis(stallMillis));
+        cluster.loop.schedule(100_000_000, () -> disks.values().forEach(disk -> disk.sync = Duration.ofMillis(2)));
+
+        callers.offer(100, 10, send);
+
+        assertThat(callers.offer(100, 10, send)).isGreaterThan(40);
+        assertThat(elections()).isZero();
+    }
+
     @Test
     void forwardedCommandsDoNotEnterTheLogAfterTheirCallersHaveGivenUp() {
         startWithSlow("link");

@@ -123,7 +123,7 @@ final class CommitPace {
 
     void measure(Sample sample, boolean isRefusing, long now) {
         long latency = sample.latency();
-        long queuedNanos = 3 * unloadedNanos() + AdmissionTime.QUEUING.of(timeoutNanos);
+        long queuedNanos = usualNanos() + AdmissionTime.QUEUING.of(timeoutNanos);
         if (!sample.isAlone() && sample.longestLatency() > queuedNanos) {
             saturatedUntil = now + AdmissionTime.SATURATION.of(timeoutNanos);
         }
@@ -173,14 +173,19 @@ final class CommitPace {
         syncNanos = Math.min(sample.latency(), Math.min(grown, longest));
     }
 
-    private long unloadedNanos() {
-        return Math.max(baseNanos, syncNanos);
+    /**
+     * Three times the latency without a backlog, but at most halfway from it to the timeout. That latency may have been
+     * a stall, and a backlog in which all commands time out would never show a lower one.
+     */
+    private long usualNanos() {
+        long unloaded = Math.max(baseNanos, syncNanos);
+        return Math.min(3 * unloaded, unloaded / 2 + timeoutNanos / 2);
     }
 
     /** How long commands may take. Latency alone is no overload, so slow syncs and long links get more. */
     long allowedNanos() {
         AdmissionTime least = isLeader ? AdmissionTime.SHORT_BACKLOG : AdmissionTime.FORWARDED_BACKLOG;
-        return Math.max(least.of(timeoutNanos), 3 * unloadedNanos());
+        return Math.max(least.of(timeoutNanos), usualNanos());
     }
 
     /** Forgets the rate, because the leader has changed. */

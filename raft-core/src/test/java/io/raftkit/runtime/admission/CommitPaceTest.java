@@ -99,6 +99,14 @@ class CommitPaceTest {
                 """);
     }
 
+    @Test
+    void aStalledCommandAllowsNoBacklogThatReachesTheTimeout() {
+        checkLeader("""
+                 6000 alone      1 in 6000 | LIGHT 2097
+                15000 commit   900 in 9000 | SATURATED 800
+                """);
+    }
+
     /** Each commit takes a larger batch, and longer. Without the last step, the next one would cause an election. */
     @Test
     void aThrottledDiskCountsAsASlowSyncUntilACommitTakesTooLong() {
