@@ -342,11 +342,13 @@ final class LivenessPhase {
     /**
      * Checks that no working member moves to a later term while no fault occurs. Not even a removed node or a node that
      * has lost its data may cause that. A leader that turns unfit meanwhile must transfer its leadership, so the check
-     * then begins again with its successor. It also does so if an operator has repaired members meanwhile.
+     * then begins again with its successor. It also does so if an operator has repaired members meanwhile, or if a
+     * spare with a higher priority has become a voter.
      */
     private void leadershipStaysStable() {
         SimulatedNode leader = leader();
         long repairs = cluster.extension().repairSteps();
+        Configuration earlier = members();
         Unfitness before = unfitness(leader);
         boolean[] hasTurnedUnfit = {false};
         long term = leader.status().map(NodeStatus::term).orElse(0L);
@@ -359,8 +361,11 @@ final class LivenessPhase {
             });
             statuses().stream().filter(each -> each.term() > term).forEach(each -> campaigning[0] = each.id());
         }
-        if (campaigning[0] != null && (hasTurnedUnfit[0] || cluster.extension().repairSteps() > repairs)) {
-            waitFor(WAITS_TO_ELECT, "a successor of the unfit leader", this::hasLeader);
+        boolean mayHandOver = hasTurnedUnfit[0]
+                || cluster.extension().repairSteps() > repairs
+                || hasNewVoterAbove(leader.id(), earlier);
+        if (campaigning[0] != null && mayHandOver) {
+            waitFor(WAITS_TO_ELECT, "a successor of the leader", this::hasLeader);
             leadershipStaysStable();
         } else if (campaigning[0] != null) {
             throw cluster.failure(
@@ -369,6 +374,12 @@ final class LivenessPhase {
                             + " had a leader and no fault occurred",
                     null);
         }
+    }
+
+    private boolean hasNewVoterAbove(NodeId leader, Configuration earlier) {
+        int priority = earlier.member(leader).map(Member::priority).orElse(Integer.MAX_VALUE);
+        return members().members().stream()
+                .anyMatch(each -> each.isVoter() && !earlier.isVoter(each.id()) && each.priority() > priority);
     }
 
     private List<NodeStatus> statuses() {
