@@ -242,7 +242,7 @@ final class Operator {
         Map<Enum<?>, Integer> before = ages.getOrDefault(replica, Map.of());
         Map<Enum<?>, Integer> now = new LinkedHashMap<>();
         ages.put(replica, now);
-        if (replica.failure != null && acts) {
+        if (replica.failure != null && acts && (node == null || !postponesUpgrade(replica, replica.failure))) {
             repairStopped(replica, replica.failure);
         } else if (node == null && startsMachines && isWanted(replica)) {
             swarm.world().start(replica.id());
@@ -440,9 +440,14 @@ final class Operator {
                                 .isPresent());
     }
 
+    /** A fault may start the node meanwhile, and the election may then depend on a repair of that node. */
+    private boolean postponesUpgrade(Replica replica, Throwable failure) {
+        return VersionRepair.asksForUpgrade(failure) && versions.awaitsElection(replica.id());
+    }
+
     /** A stopped node has no code, so its message decides. */
     private void repairStopped(Replica replica, Throwable failure) {
-        if (VersionRepair.asksForUpgrade(failure) && versions.awaitsElection(replica.id())) {
+        if (postponesUpgrade(replica, failure)) {
             return;
         }
         replica.failure = null;
