@@ -172,7 +172,8 @@ public final class SimulatedHost implements Machine {
         for (SimulatedReplica replica : replicas.all()) {
             if (isActive()
                     && replica.node().isEmpty()
-                    && replica.closedUntil() <= deployment.time().now()) {
+                    && replica.closedUntil() <= deployment.time().now()
+                    && !replicas.isHalfRemoved(replica.group().id(), raft())) {
                 start(replica.origin());
             }
         }

@@ -118,6 +118,11 @@ final class StoredReplicas {
         List.copyOf(replicas.keySet()).forEach(this::removed);
     }
 
+    /** Whether the host no longer lists a replica, although its removal has failed to sync. */
+    boolean isHalfRemoved(GroupId group, RaftHost running) {
+        return undecided.contains(group) && !running.stored().contains(group);
+    }
+
     /** Checks that {@link RaftHost#stored} lists exactly the expected replicas, apart from {@link #undecided} ones. */
     void checkListed(RaftHost running) {
         if (!agree(running.stored(), replicas.keySet(), undecided)) {
