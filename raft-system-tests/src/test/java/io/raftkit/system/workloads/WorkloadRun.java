@@ -39,6 +39,8 @@ final class WorkloadRun {
     /** A machine that returns after an absence must catch up in this time. That counts as a call. */
     private static final long CATCH_UP_NANOS = SECONDS.toNanos(60);
 
+    private static final long LONG_LAG_NANOS = SECONDS.toNanos(10);
+
     private final Workload workload;
     private final Testbed testbed;
 
@@ -129,7 +131,14 @@ final class WorkloadRun {
      */
     void drain() {
         awaitAnswers();
-        testbed.awaitEndOfLag();
+        long took = Long.MAX_VALUE;
+        long before;
+        do { // entries arrive during a long catch-up, and leave a shorter one
+            long begun = now();
+            testbed.awaitEndOfLag();
+            before = took;
+            took = now() - begun;
+        } while (took > LONG_LAG_NANOS && took < before);
         awaitAnswers();
     }
 
