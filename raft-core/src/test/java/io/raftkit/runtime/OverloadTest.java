@@ -214,6 +214,21 @@ class OverloadTest {
         assertThat(elections()).isZero();
     }
 
+    /** A command waits for the running sync, and then for its own. */
+    @ParameterizedTest
+    @ValueSource(ints = {350, 450})
+    void syncsOfWhichTwoFitIntoTheTimeoutFailNoCommand(int syncMillis) {
+        start(RaftConfig.DEFAULTS.toBuilder()
+                .requestTimeout(Duration.ofSeconds(1))
+                .build());
+        disks.values().forEach(disk -> disk.sync = Duration.ofMillis(syncMillis));
+
+        callers.offer(100, 30, any -> nodes.get(0).propose(SMALL));
+
+        assertThat(callers.failures).isEmpty();
+        assertThat(callers.successes).isGreaterThan(2_800);
+    }
+
     @Test
     void forwardedCommandsDoNotEnterTheLogAfterTheirCallersHaveGivenUp() {
         startWithSlow("link");

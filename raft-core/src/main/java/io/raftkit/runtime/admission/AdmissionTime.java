@@ -18,6 +18,8 @@ enum AdmissionTime {
     REFUSING(20),
     /** A forwarded command takes twice as long as the leader's, because its answer queues on the link of its entry. */
     FORWARDED_BACKLOG(30),
+    /** The work before slow links or disks, whose latency would allow more. */
+    LONGEST_BACKLOG(90),
     /** The least delay that counts as queuing for links or disks. */
     QUEUING(1),
     /** How long links or disks count as saturated after a command has queued for them. */

@@ -59,6 +59,9 @@ final class CommitPace {
     /** Stands in for {@link #baseNanos} if syncs become slow while no command is ever alone. */
     private long syncNanos;
 
+    /** Whether a command has taken longer than the timeout since one was alone. */
+    private boolean hasTimedOut;
+
     private long throttledUntil;
     private long measuredAt;
 
@@ -130,6 +133,7 @@ final class CommitPace {
         boolean isSaturated = state(now) != State.LIGHT;
         baseNanos = sample.isAlone() ? latency : Math.min(baseNanos, latency);
         measureSync(sample, now);
+        hasTimedOut = !sample.isAlone() && (hasTimedOut || latency > timeoutNanos);
         boolean endsStall = Math.min(sample.longestLatency(), now - measuredAt) > AdmissionTime.STALL.of(timeoutNanos);
         measuredAt = now;
         stallEndedAt = endsStall ? now : stallEndedAt;
@@ -174,12 +178,15 @@ final class CommitPace {
     }
 
     /**
-     * Three times the latency without a backlog, but at most halfway from it to the timeout. That latency may have been
-     * a stall, and a backlog in which all commands time out would never show a lower one.
+     * Three times the latency without a backlog, but less than the timeout: that latency may have been a stall, and a
+     * backlog in which all commands time out would never show a lower one. The margin is small at first, because a
+     * command may need two slow syncs. Once one has timed out, only half of the time up to the timeout is allowed.
      */
     private long usualNanos() {
         long unloaded = Math.max(baseNanos, syncNanos);
-        return Math.min(3 * unloaded, unloaded / 2 + timeoutNanos / 2);
+        long halfway = unloaded / 2 + timeoutNanos / 2;
+        long longest = hasTimedOut ? halfway : Math.max(halfway, AdmissionTime.LONGEST_BACKLOG.of(timeoutNanos));
+        return Math.min(3 * unloaded, longest);
     }
 
     /** How long commands may take. Latency alone is no overload, so slow syncs and long links get more. */

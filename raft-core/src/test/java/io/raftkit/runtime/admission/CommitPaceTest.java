@@ -102,8 +102,9 @@ class CommitPaceTest {
     @Test
     void aStalledCommandAllowsNoBacklogThatReachesTheTimeout() {
         checkLeader("""
-                 6000 alone      1 in 6000 | LIGHT 2097
-                15000 commit   900 in 9000 | SATURATED 800
+                 6000 alone      1 in  6000 | LIGHT 2097
+                15000 commit   950 in  9500 | SATURATED 900
+                26000 commit  1100 in 11000 | TOO_SLOW 800
                 """);
     }
 
