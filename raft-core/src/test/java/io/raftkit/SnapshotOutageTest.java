@@ -353,6 +353,25 @@ class SnapshotOutageTest {
         assertThat(rebuilt).isCompleted();
     }
 
+    @Test
+    void rebuildThatStoresOtherBytesAtTheSameIndexDoesNotStopTheNode() {
+        padding = " ";
+        IDS.forEach(id -> cluster.get(cluster.node(id).snapshot()));
+        cluster.stop("n3");
+        fault = Fault.OPEN;
+        start("n3");
+        cluster.await(() -> attempts > 0 && n3().status().leader() != null);
+
+        CompletableFuture<Long> rebuilt = n3().rebuildState(NodeId.of("n1"));
+        cluster.pass(Duration.ofSeconds(10));
+
+        assertThat(copies).isOne();
+        assertThat(n3().failure()).isEmpty();
+        assertWaitsAndThenHas("a");
+        cluster.await(rebuilt::isDone);
+        assertThat(rebuilt).isCompleted();
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"MISSING", "UNLISTED", "CORRUPT", "STREAM"})
     void lostSnapshotOrFailedRestoreStopsTheNode(Fault given) {

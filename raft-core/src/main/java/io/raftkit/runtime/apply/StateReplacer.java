@@ -84,8 +84,8 @@ public final class StateReplacer {
     }
 
     /**
-     * Restores another member's snapshot, unless the state is newer already. Passes false to {@code done} only if a
-     * newer snapshot has replaced this one in the store.
+     * Restores another member's snapshot, unless the state is newer already. Passes false to {@code done} only if
+     * another snapshot has replaced this one in the store.
      */
     public void rebuild(Snapshot snapshot, Runnable resume, Consumer<Boolean> done) {
         retry.run(() -> done.accept(snapshot.index() < cursor.lastApplied() || replaceState(snapshot, true, resume)));

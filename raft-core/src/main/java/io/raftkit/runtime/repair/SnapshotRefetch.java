@@ -160,7 +160,7 @@ public final class SnapshotRefetch {
             } else if (store.latest()
                     .filter(own -> own.index() == snapshot.index() && !own.equals(snapshot))
                     .isPresent()) {
-                // Other bytes at the same index would make the awaited snapshot look lost, which stops the node.
+                // Other bytes at the same index would replace the awaited snapshot, which may be intact.
                 minIndex = Math.max(minIndex, snapshot.index() + 1);
             } else if (snapshot.index() >= minIndex && replacer.isInLog(snapshot)) {
                 receiver.onOffer(source, snapshot, minIndex, this);
