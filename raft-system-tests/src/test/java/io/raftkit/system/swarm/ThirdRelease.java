@@ -41,8 +41,11 @@ final class ThirdRelease extends Feature {
     @Override
     void check() {
         Group group = swarm.world().groups().get(0);
-        boolean mayRemove =
-                application.second.equals(Release.FIRST) || application.second.equals(Release.REMOVES_COMMAND);
+        // An only member has no peer that could give it a state, so VERSIONS.md requires that it has saved its own.
+        boolean canSkipCommands = savesState()
+                || swarm.world().groups().stream().allMatch(each -> each.members().size() > 1);
+        boolean mayRemove = canSkipCommands
+                && (application.second.equals(Release.FIRST) || application.second.equals(Release.REMOVES_COMMAND));
         application.third = mayRemove
                 ? Draw.one(random, application.second, Release.REMOVES_COMMAND, Release.REMOVES_FEATURE)
                 : application.second;
