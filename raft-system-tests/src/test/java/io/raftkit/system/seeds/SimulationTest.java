@@ -35,7 +35,7 @@ class SimulationTest {
     private static final long FEW_SEEDS = 100;
 
     /** Reaches the risk {@code OTHER_CLUSTER}, as fewer than one in a hundred seeds do. */
-    private static final long RARE_SEED = 202;
+    private static final long RARE_SEED = 301;
 
     private static final long MAX_MINUTES_PER_SEED = 30;
     private static final Path PAGES = Path.of("target", "simulation");

@@ -43,7 +43,8 @@ final class ThirdRelease extends Feature {
         Group group = swarm.world().groups().get(0);
         // An only member has no peer that could give it a state, so VERSIONS.md requires that it has saved its own.
         boolean canSkipCommands = savesState()
-                || swarm.world().groups().stream().allMatch(each -> each.members().size() > 1);
+                || swarm.world().groups().stream()
+                        .allMatch(each -> each.members().size() > 1);
         boolean mayRemove = canSkipCommands
                 && (application.second.equals(Release.FIRST) || application.second.equals(Release.REMOVES_COMMAND));
         application.third = mayRemove
