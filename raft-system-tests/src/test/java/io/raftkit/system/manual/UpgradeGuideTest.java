@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** "Test an upgrade" of docs/guides/TESTING.md. */
+@Tag("check") // runs in that stage
 @Tag("full")
 class UpgradeGuideTest {
     abstract static class Balance<C> extends DeclaredStateMachine<C, String, Long, Long> {

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The recipes of docs/guides/VERSIONS.md. */
+@Tag("check") // runs in that stage
 @Tag("full")
 class VersionsGuideTest {
     private static final Protocol<Buy, String, Long> PROTOCOL =

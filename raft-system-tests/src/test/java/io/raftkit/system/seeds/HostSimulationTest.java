@@ -23,7 +23,6 @@ class HostSimulationTest {
 
     @Test
     @Tag("full")
-    @Tag("seeds") // .ci/run runs it beside the other tests
     @Timeout(value = 365, unit = TimeUnit.DAYS) // the number of seeds may be large, and each has a limit of events
     void everyPropertyHoldsInEverySeed() {
         long from = Long.getLong("raftkit.from", 0);

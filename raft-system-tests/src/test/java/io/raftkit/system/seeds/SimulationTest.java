@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Timeout;
  * -Draftkit.from=S} the first one. {@code -Draftkit.seed=S} runs a single seed, and {@code -Draftkit.only=KEPT} replays
  * its minimised run. A seed that fails is minimised, and its timeline is written as a page.
  */
-@Tag("seeds") // .ci/run runs it beside the other tests
 @Tag("full")
 class SimulationTest {
     private static final long SEEDS = 2_000;

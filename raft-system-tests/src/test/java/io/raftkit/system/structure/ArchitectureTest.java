@@ -63,6 +63,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The layers of the design, the boundaries of the API and of the modules, and dependencies that are forbidden. */
+@Tag("check") // runs in that stage
 @Tag("full")
 class ArchitectureTest {
     private static final Path PROJECT = Path.of("").toAbsolutePath().resolve("..");

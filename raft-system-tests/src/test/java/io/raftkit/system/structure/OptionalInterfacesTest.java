@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A new interface of {@code spi} counts as an optional part of an adapter, unless it is listed here. */
+@Tag("check") // runs in that stage
 @Tag("full")
 class OptionalInterfacesTest {
     private static final Set<String> NOT_OPTIONAL = Set.of(

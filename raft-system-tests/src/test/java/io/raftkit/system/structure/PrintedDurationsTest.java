@@ -18,6 +18,7 @@ import org.objectweb.asm.Type;
 import org.objectweb.asm.commons.AnalyzerAdapter;
 
 /** Messages do not show a {@code Duration} in its ISO form, such as {@code PT0.1S}. */
+@Tag("check") // runs in that stage
 @Tag("full")
 class PrintedDurationsTest {
     /** The name of a consistency is parsed again, also by other processes. */

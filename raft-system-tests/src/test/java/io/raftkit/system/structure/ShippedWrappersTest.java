@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Finds each shipped adapter that holds another one, and checks that it passes on everything that is optional. */
+@Tag("check") // runs in that stage
 @Tag("full")
 class ShippedWrappersTest {
     private static final Map<Class<?>, List<Class<?>>> OPTIONAL_INTERFACES = Map.of(

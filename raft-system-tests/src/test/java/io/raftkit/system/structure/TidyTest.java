@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Applies {@link Tidiness} to every file of the repository, and tests its checks. */
+@Tag("check") // runs in that stage
 @Tag("full")
 class TidyTest {
     private static final Set<String> SKIPPED = Set.of("target", ".git", ".idea", ".vscode", ".settings");

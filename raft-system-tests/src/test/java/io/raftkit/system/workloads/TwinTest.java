@@ -16,7 +16,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs {@link Twins} for the first seeds, and for two known cases. {@code -Draftkit.seed=S} runs a single seed. */
 @Tag("full")
-@Tag("seeds") // .ci/run runs it beside the other tests
 class TwinTest {
     private static final int SEEDS = 40;
 

@@ -17,7 +17,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ExplorerTest {
     @Test
     @Tag("full")
-    @Tag("seeds") // .ci/run runs it beside the other tests
     void tenMillionStepsViolateNothing() {
         Explorer explorer = new Explorer(0);
         assertThat(explorer.search(10_000_000).map(Finding::shrunk).map(Finding::transcript))
