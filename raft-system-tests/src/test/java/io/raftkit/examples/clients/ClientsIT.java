@@ -50,7 +50,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 @Tag("full")
 @Tag("serial") // fills both cores
-@Tag("everyChange") // in the stage full, unlike the other serial tests
 class ClientsIT {
     private static final int CLIENTS = 16;
     private static final int KEYS = 8;

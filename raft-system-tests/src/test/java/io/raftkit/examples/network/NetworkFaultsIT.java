@@ -42,7 +42,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Tag("full")
 @Tag("serial") // fills both cores
-@Tag("everyChange") // in the stage full, unlike the other serial tests
 class NetworkFaultsIT {
     private static final long SEED = 20261128;
     private static final List<String> KEYS = List.of("a", "b", "c");

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Servers that get other addresses, and cluster files that differ or name members that have left. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Tag("full")
+@Tag("system")
 class MovedServersIT {
     @TempDir
     private Path directory;

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag("full")
+@Tag("system")
 @Tag("serial") // shares target/consumers
 class ConsumersIT {
     private static final String[] NODE = {"raft-storage-mapdb", "raft-snapshot", "raft-transport-netty"};

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Commands in Kotlin arrive whole or are refused, and stop no node. The project stays in {@code target/kotlin}. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag("full")
+@Tag("system")
 @Tag("serial") // fills both cores
 class KotlinIT {
     private static final Path DIRECTORY = Path.of("target/kotlin").toAbsolutePath();

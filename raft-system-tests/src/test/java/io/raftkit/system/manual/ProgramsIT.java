@@ -43,8 +43,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the programs of the manual as processes, with other ports. {@link TutorialIT} runs those of the tutorial. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag("full")
+@Tag("system")
 @Tag("serial") // fills both cores
-@Tag("everyChange") // in the stage full, unlike the other serial tests
 class ProgramsIT {
     private static final String CLASS_PATH = "." + File.pathSeparator + System.getProperty("java.class.path");
     private static final String EXAMPLES = "raft-examples/src/main/java/io/raftkit/examples/quickstart/";

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
  * collector, and only the first JIT compiler. {@code -Draftkit.java=PATH} selects the JVM of another JDK.
  */
 @Tag("full")
+@Tag("system")
 @Tag("serial") // fills both cores
 class DeterminismIT {
     private static final int SEEDS = 25;

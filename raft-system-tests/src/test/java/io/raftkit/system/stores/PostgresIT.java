@@ -46,6 +46,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The example stores on a real PostgreSQL. */
 @Tag("full")
+@Tag("system")
 @EnabledIf(value = "isInstalled", disabledReason = "needs the PostgreSQL server: apt-get install postgresql")
 class PostgresIT {
     private static final NodeId SELF = NodeId.of("n1");
