@@ -6,7 +6,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /** The explorer finds each bug of {@link PlantedBugs#EXPLORED}. {@link PlantedBugs} has the options. */
-@Tag("planted") // runs in a JVM of its own
+@Tag("planted")
+@Tag("explored") // runs in a JVM of its own
 @Tag("full")
 class PlantedExploredBugsTest {
     /** Together about ten minutes of one core. */
