@@ -12,11 +12,6 @@ updates:
       - dependency-name: "io.raftkit:*"
       # The starter compiles against the lowest supported Spring Boot: docs/reference/COMPATIBILITY.md.
       - dependency-name: org.springframework.boot:spring-boot-actuator
-      # MapDB needs these lines.
-      - dependency-name: "org.eclipse.collections:*"
-        update-types: ["version-update:semver-major"]
-      - dependency-name: org.jetbrains.kotlin:kotlin-stdlib
-        update-types: ["version-update:semver-major"]
 
   - package-ecosystem: github-actions
     directory: /

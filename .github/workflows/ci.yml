@@ -11,7 +11,27 @@ permissions:
   contents: read
 
 jobs:
+  select:
+    runs-on: ubuntu-latest
+    outputs:
+      stages: ${{ steps.select.outputs.stages }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - id: select
+        env:
+          BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
+        run: |
+          if [ "$GITHUB_EVENT_NAME" = schedule ]; then
+            stages="stores rigs packaging runbooks search slow life"
+          else
+            stages="check quick full seeds releases $(.ci/triggered "$BASE" || echo stores rigs packaging runbooks)"
+          fi
+          echo "stages=$(jq --compact-output --null-input '$ARGS.positional' --args $stages)" >> "$GITHUB_OUTPUT"
+
   stage:
+    needs: select
     name: ${{ matrix.stage }}
     runs-on: ubuntu-latest
     container:
@@ -21,7 +41,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: ${{ fromJSON(github.event_name == 'schedule' && '["search", "slow", "life"]' || '["check", "quick", "full", "seeds", "oldest", "system", "releases"]') }}
+        stage: ${{ fromJSON(needs.select.outputs.stages) }}
     steps:
       - run: apt-get update -qq && apt-get install -y -qq git curl unzip openssl procps
       - uses: actions/checkout@v4
@@ -30,9 +50,7 @@ jobs:
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
-          java-version: | # the last one is the default
-            17
-            25
+          java-version: 25
       - uses: actions/cache@v4
         with:
           path: /root/.m2/repository # Java ignores the container's HOME

@@ -79,6 +79,7 @@ module io.raftkit.core {
             io.raftkit.server,
             io.raftkit.snapshot,
             io.raftkit.storage.mapdb,
+            io.raftkit.storage.rocksdb,
             io.raftkit.transport.netty;
 
     uses io.raftkit.spi.SharedLogProvider;

@@ -3,7 +3,7 @@
 module io.raftkit.server {
     requires transitive io.raftkit.client;
     requires transitive micrometer.core;
-    requires com.fasterxml.jackson.core;
+    requires tools.jackson.core;
     requires io.netty.buffer;
     requires io.netty.codec;
     requires io.netty.codec.http;

@@ -100,31 +100,16 @@ final class HostSteps extends LocalHost {
 
     @Override
     public CompletableFuture<Void> run(Step step) {
-        if (step instanceof Step.Recover recover) {
-            return recovery.recover(recover);
-        }
-        if (step instanceof Step.SetAside aside) {
-            return recovery.setAside(aside);
-        }
-        if (step instanceof Step.Create create) {
-            return CompletableFuture.runAsync(() -> create(create), Runnable::run);
-        }
-        if (step instanceof Step.Move move) {
-            return placement.run(move);
-        }
-        if (step instanceof Step.Add add) {
-            return placement.run(add);
-        }
-        if (step instanceof Step.Discard discard) {
-            return placement.run(discard);
-        }
-        if (step instanceof Step.MarkDrained mark) {
-            return placement.run(mark);
-        }
-        if (step instanceof Step.MarkGrowing mark) {
-            return placement.run(mark);
-        }
-        return CompletableFuture.failedFuture(new InvalidRequestException(host.id() + " cannot run " + step));
+        return switch (step) {
+            case Step.Recover recover -> recovery.recover(recover);
+            case Step.SetAside aside -> recovery.setAside(aside);
+            case Step.Create create -> CompletableFuture.runAsync(() -> create(create), Runnable::run);
+            case Step.Move move -> placement.run(move);
+            case Step.Add add -> placement.run(add);
+            case Step.Discard discard -> placement.run(discard);
+            case Step.MarkDrained mark -> placement.run(mark);
+            case Step.MarkGrowing mark -> placement.run(mark);
+        };
     }
 
     private void create(Step.Create step) {

@@ -334,7 +334,7 @@ class ChangedNamesTest {
                         .stateMachine(named("b", "a", 0))
                         .applicationVersion(1));
         Member member = Member.joining(VirtualCluster.endpoint("n4"), Suffrage.LEARNER);
-        var unused = cluster.leader().administration().changeMembers(members -> members.with(member));
+        var _ = cluster.leader().administration().changeMembers(members -> members.with(member));
         cluster.pass(Duration.ofSeconds(10));
 
         assertStopped("n4", "the first state machine is a");

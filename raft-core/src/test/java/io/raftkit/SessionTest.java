@@ -95,14 +95,16 @@ class SessionTest {
             }
             String one = "n" + random.nextInt(1, 4);
             int event = random.nextInt(40);
-            if (event == 0) {
-                restart(random.nextBoolean() ? "n2" : "n3");
-            } else if (event == 1) {
-                var unused = cluster.node(one).administration().transferLeadership();
-            } else if (event == 2) {
-                var unused = cluster.node(one).snapshot();
-            } else if (event == 3) {
-                cluster.cut(one, Duration.ofMillis(random.nextInt(3_000)));
+            switch (event) {
+                case 0 -> restart(random.nextBoolean() ? "n2" : "n3");
+                case 1 -> {
+                    var _ = cluster.node(one).administration().transferLeadership();
+                }
+                case 2 -> {
+                    var _ = cluster.node(one).snapshot();
+                }
+                case 3 -> cluster.cut(one, Duration.ofMillis(random.nextInt(3_000)));
+                default -> {}
             }
         }
         answers.forEach(cluster::get);
@@ -251,7 +253,7 @@ class SessionTest {
         Session session = open("n1");
         cluster.cut("n1", Duration.ofSeconds(100));
         for (String each : List.of("a ", "b ")) {
-            var unused = session.propose(Bytes.utf8(each));
+            var _ = session.propose(Bytes.utf8(each));
         }
         CompletableFuture<Bytes> last = session.propose(Bytes.utf8("c "), Duration.ofSeconds(1));
         UndecidedException undecided = (UndecidedException)
@@ -267,7 +269,7 @@ class SessionTest {
     void expiryIsFoundAlthoughTheServerAcceptsOneRequestAtATime() {
         Session session = open("n1");
         cluster.cut("n1", Duration.ofSeconds(1_000));
-        var unused = session.propose(Bytes.utf8("a "));
+        var _ = session.propose(Bytes.utf8("a "));
         CompletableFuture<Bytes> last = session.propose(Bytes.utf8("b "), Duration.ofSeconds(1));
         UndecidedException undecided = (UndecidedException)
                 assertThatThrownBy(() -> cluster.get(last)).cause().actual();
@@ -284,7 +286,7 @@ class SessionTest {
     void nextQuestionForAnOutcomeGoesOnWhereTheLastOneEnded() {
         Session session = open("n1");
         cluster.cut("n1", Duration.ofSeconds(100));
-        var unused = session.propose(Bytes.utf8("a "));
+        var _ = session.propose(Bytes.utf8("a "));
         CompletableFuture<Bytes> last = session.propose(Bytes.utf8("b "), Duration.ofSeconds(1));
         UndecidedException undecided = (UndecidedException)
                 assertThatThrownBy(() -> cluster.get(last)).cause().actual();

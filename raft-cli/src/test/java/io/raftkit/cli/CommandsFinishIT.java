@@ -83,7 +83,7 @@ class CommandsFinishIT extends ThreeHosts {
         };
         startWithHttpOnlyAtN1();
         succeeds(run("group", "create", "a", "--members", "n1"));
-        var unused = server(1).host().node(GroupId.of("a")).orElseThrow().propose(Bytes.utf8("1"));
+        var _ = server(1).host().node(GroupId.of("a")).orElseThrow().propose(Bytes.utf8("1"));
         URL probe = URI.create("http://" + server(1).httpAddress().orElseThrow() + "/health/ready")
                 .toURL();
         Eventually.holds(

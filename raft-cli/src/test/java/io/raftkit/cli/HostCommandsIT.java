@@ -320,7 +320,7 @@ class HostCommandsIT extends ThreeHosts {
         assertThat(await(levels, "status", "--group", "a").output())
                 .contains("RaftKit " + version + ", cluster "
                         + node.status().configuration().clusterId());
-        assertThat(run("status").output()).contains("(RaftKit " + version + ")").doesNotContain("to 0.9.0 first");
+        assertThat(run("status").output()).contains("(RaftKit " + version + ")").doesNotContain("to 0.10.0 first");
         assertThat(run("status", "--json").output()).contains("\"version\" : \"" + version);
 
         assertThat(Tool.run("--version").output()).isEqualToIgnoringNewLines("raftkit " + version);

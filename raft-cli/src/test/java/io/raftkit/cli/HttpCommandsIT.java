@@ -207,11 +207,11 @@ class HttpCommandsIT {
     @ParameterizedTest
     @CsvSource({
         "0.4.0, true",
-        "0.8.0, true",
-        "0.8.1-SNAPSHOT, true",
-        "0.9.0-SNAPSHOT, false",
-        "0.9.0, false",
+        "0.9.0, true",
+        "0.9.1-SNAPSHOT, true",
         "0.10.0-SNAPSHOT, false",
+        "0.10.0, false",
+        "0.11.0-SNAPSHOT, false",
         "0.80.0, false",
         "1.0.0, false",
         "unknown, false"
@@ -223,7 +223,7 @@ class HttpCommandsIT {
 
         Tool status = run("status");
 
-        assertThat(status.output().contains("upgrade a (" + version + ") to 0.9.0 first"))
+        assertThat(status.output().contains("upgrade a (" + version + ") to 0.10.0 first"))
                 .isEqualTo(isTooOld);
         assertThat(status.exitCode()).isZero();
     }
@@ -242,18 +242,18 @@ class HttpCommandsIT {
         String view = "{'role': '%s', 'term': 1, 'committed': 7, 'applied': 6, 'version': '%s', 'featureLevel': 3,"
                 + " 'supportedFeatureLevel': %d}";
         answers.put("/ui/nodes/a", new Answer(200, view.formatted("follower", "0.10.0", 4)));
-        answers.put("/ui/nodes/b", new Answer(200, view.formatted("leader", "0.9.0", 3)));
+        answers.put("/ui/nodes/b", new Answer(200, view.formatted("leader", "0.11.0", 3)));
 
         assertThat(run("status").output().lines())
                 .containsExactly(
                         "NODE  ROLE      TERM  COMMITTED  APPLIED  CONNECTED TO  PROBLEM"
-                                + "  (RaftKit 0.10.0/0.9.0, cluster ?, features 3 of 3/4, application 0 of 0)",
+                                + "  (RaftKit 0.10.0/0.11.0, cluster ?, features 3 of 3/4, application 0 of 0)",
                         "a     follower  1     7          6",
                         "b     leader    1     7          6");
     }
 
     private void versions(String id, int runs, int declared, boolean isHeld) {
-        String view = "{'role': 'leader', 'version': '0.9.0', 'clusterId': null, 'applicationVersion': 1,"
+        String view = "{'role': 'leader', 'version': '0.10.0', 'clusterId': null, 'applicationVersion': 1,"
                 + " 'supportedApplicationVersion': " + runs + ", 'declaredApplicationVersion': " + declared
                 + ", 'awaitsConfirmation': " + isHeld + "}";
         answers.put("/ui/nodes/" + id, new Answer(200, view));

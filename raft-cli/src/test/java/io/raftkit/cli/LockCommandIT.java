@@ -38,7 +38,7 @@ class LockCommandIT {
             assertThat(List.of(unnamed.exitCode(), otherToken.exitCode())).containsOnly(1);
             assertThat(application.text()).isEmpty();
             assertThat(held.lost()).isNotDone();
-            var unused = held.lost().thenRun(held::close);
+            var _ = held.lost().thenRun(held::close);
 
             assertThat(Tool.run("lock", "revoke", "lock/billing", client, "--machine=locks")
                             .output())

@@ -64,9 +64,9 @@ public final class HostJob {
         Servers servers = calls.servers();
         Runnable stop = () -> answer.completeExceptionally(servers.stopped());
         servers.onClose(stop);
-        var unused = work.handle((result, failure) ->
+        var _ = work.handle((result, failure) ->
                 failure == null ? answer.complete(result) : answer.completeExceptionally(Causes.of(failure)));
-        var unusedToo = answer.whenComplete((result, failure) -> {
+        var _ = answer.whenComplete((result, failure) -> {
             servers.forget(stop);
             work.cancel(false);
         });

@@ -5,7 +5,7 @@ import io.raftkit.model.Levels;
 /**
  * The versions that a server runs.
  *
- * @param raftKit the version of RaftKit, such as {@code 0.9.0}
+ * @param raftKit the version of RaftKit, such as {@code 0.10.0}
  * @param supported the highest feature level and application version that its node supports
  * @param declaredVersion the application version that the server allows the cluster to activate: see
  *     {@code RaftNode.declaredVersion}

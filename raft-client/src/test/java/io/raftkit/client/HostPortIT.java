@@ -101,7 +101,7 @@ class HostPortIT {
     void aStuckGroupIsRefusedAtItsShareAndThePortGoesOnReading() throws Exception {
         hosts.create("stuck", "n1");
         hosts.create("healthy", "n1");
-        var unused = session("stuck").propose(ServedHosts.HANG);
+        var _ = session("stuck").propose(ServedHosts.HANG);
         hosts.awaitHanging();
         try (Connection client = new Connection(ClientHandshake.GROUPS_REVISION)) {
             client.send("stuck", Kind.ATTACH, 100, Bytes.EMPTY);

@@ -75,14 +75,13 @@ class PendingRequestsIT {
         try (RaftClient client = connect(Duration.ofSeconds(2))) {
             Session session = get(Session.open(client));
             CompletableFuture<Boolean> isBlocked = new CompletableFuture<>();
-            var unused = inCallback(client, () -> {
+            var _ = inCallback(client, () -> {
                 isBlocked.complete(true);
                 unblocked.acquireUninterruptibly();
                 return true;
             });
             get(isBlocked);
-            var unusedBlocking =
-                    client.query(Bytes.EMPTY).whenComplete((result, failure) -> unblocked.acquireUninterruptibly());
+            var _ = client.query(Bytes.EMPTY).whenComplete((result, failure) -> unblocked.acquireUninterruptibly());
             CompletableFuture<Bytes> command = session.propose(Bytes.utf8("b"), Duration.ofMillis(100));
             assertThatThrownBy(() -> get(command)).isInstanceOf(UndecidedException.class);
             assertThatThrownBy(() -> text(client))
@@ -104,7 +103,7 @@ class PendingRequestsIT {
                 text(client); // so the server has them all
                 assertThat(requests).noneMatch(CompletableFuture::isDone);
                 requests.forEach(request -> {
-                    var unused = request.orTimeout(1, TimeUnit.MILLISECONDS);
+                    var _ = request.orTimeout(1, TimeUnit.MILLISECONDS);
                 });
                 cluster.await("the client's memory", () -> client.pendingBytes() == 0);
                 cluster.await("the server's memory", () -> cluster.port(leader).pendingRequests() == 0);

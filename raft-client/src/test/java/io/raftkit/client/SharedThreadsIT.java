@@ -71,7 +71,7 @@ class SharedThreadsIT {
 
     private void blockCallbacks(List<RaftClient> some, String event) {
         for (RaftClient client : some) {
-            var unused = client.events(0).thenRun(this::block);
+            var _ = client.events(0).thenRun(this::block);
         }
         publish(event);
         cluster.await("the callbacks", () -> blocked.get() == some.size());
@@ -138,7 +138,7 @@ class SharedThreadsIT {
             return "";
         });
         try (RaftClient client = RaftClient.connect(hanging, List.of(cluster.server(leader)))) {
-            var unused = client.query(Bytes.EMPTY);
+            var _ = client.query(Bytes.EMPTY);
             client.sessions().schedule(Duration.ZERO, this::block);
             cluster.await("the supplier and the timer", () -> blocked.get() == 2);
             others.forEach(other -> assertThat(text(other)).isEmpty());
@@ -285,7 +285,7 @@ class SharedThreadsIT {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getAllByName("127.0.0.1")[0])) {
             RaftClient client = RaftClient.connect(PATIENT, "127.0.0.1:" + silent.getLocalPort());
             clients.add(client);
-            var unused = client.query(Bytes.EMPTY);
+            var _ = client.query(Bytes.EMPTY);
             try (Socket accepted = silent.accept()) {
                 accepted.setSoTimeout(120_000);
                 assertThat(accepted.getInputStream().read()).isNotNegative();

@@ -67,7 +67,7 @@ final class Connection {
             if (claims.remove(request) != null) {
                 if (cause instanceof UndecidedException) {
                     // The session keeps sending the request, so it may still be granted and must be released.
-                    var unused = free(request);
+                    var _ = free(request);
                 }
                 refused.accept(cause);
             }
@@ -130,7 +130,7 @@ final class Connection {
     static Connection begin(RaftAccess access, EventDispatcher events, Session session, Duration sessionTimeout) {
         Connection connection = new Connection(access, events, session, sessionTimeout);
         connection.grants.begin();
-        var unused = session.ended().thenRun(connection::ended);
+        var _ = session.ended().thenRun(connection::ended);
         return connection;
     }
 
@@ -158,7 +158,7 @@ final class Connection {
     /** Returns a copy of a shared future, so that the application cannot complete or cancel the original. */
     CompletableFuture<Void> forCaller(CompletableFuture<Void> shared) {
         CompletableFuture<Void> copy = new RequestFuture<>(link::isOwnThread);
-        var unused = shared.whenComplete((done, failure) -> {
+        var _ = shared.whenComplete((done, failure) -> {
             if (failure == null) {
                 copy.complete(null);
             } else {
@@ -245,25 +245,23 @@ final class Connection {
         claims.put(claim.request, claim);
         grants.keepReading();
         Bytes command = Messages.acquire(claim.request, wanted);
-        var unused = propose(command, wanted.waits())
-                .thenApply(Connection::token)
-                .whenComplete((token, failure) -> {
-                    if (failure != null) {
-                        claim.refuse(Causes.of(failure));
-                    } else if (token == PermitTable.TOO_MANY) {
-                        claim.refuse(tooManyClaims());
-                    } else if (token != PermitTable.NONE) {
-                        granted(claim, token);
-                    } else if (wanted.waits()) {
-                        claim.answer.queued(() -> leaveQueue(claim));
-                    } else {
-                        claim.refuse(heldByOthers());
-                    }
-                });
+        var _ = propose(command, wanted.waits()).thenApply(Connection::token).whenComplete((token, failure) -> {
+            if (failure != null) {
+                claim.refuse(Causes.of(failure));
+            } else if (token == PermitTable.TOO_MANY) {
+                claim.refuse(tooManyClaims());
+            } else if (token != PermitTable.NONE) {
+                granted(claim, token);
+            } else if (wanted.waits()) {
+                claim.answer.queued(() -> leaveQueue(claim));
+            } else {
+                claim.refuse(heldByOthers());
+            }
+        });
         claim.isSent = true;
-        var unusedHook = claim.answer.whenComplete((held, failure) -> {
+        var _ = claim.answer.whenComplete((held, failure) -> {
             if (held == null || held != claim.held()) {
-                var unusedRelease = release(claim.request);
+                var _ = release(claim.request);
             }
         });
     }
@@ -282,7 +280,7 @@ final class Connection {
      * Below feature level 3, the request is released instead.
      */
     private void leaveQueue(Claim claim) {
-        var unused = insist(Messages.leaveQueue(claim.request))
+        var _ = insist(Messages.leaveQueue(claim.request))
                 .thenApply(Connection::token)
                 .whenComplete((token, failure) -> {
                     if (failure != null) {
@@ -299,7 +297,7 @@ final class Connection {
     void giveUpClaims(String reason) {
         for (Claim claim : new TreeMap<>(claims).values()) {
             if (claim.withdraw() && claims.remove(claim.request) != null) {
-                var unused = free(claim.request);
+                var _ = free(claim.request);
                 acquire(claim.answer, claim.refused);
             }
         }
@@ -340,7 +338,7 @@ final class Connection {
      * session has ended, the request fails with the reason.
      */
     private void renewFor(Claim claim, long token) {
-        var unused = insist(NOTHING).whenComplete((done, failure) -> {
+        var _ = insist(NOTHING).whenComplete((done, failure) -> {
             if (failure == null) {
                 granted(claim, token);
             } else {
@@ -385,13 +383,13 @@ final class Connection {
      */
     void releaseAtLatest(Duration timeout, long request, Runnable ifOverdue) {
         if (isEnded) {
-            var unused = release(request);
+            var _ = release(request);
             return;
         }
         link.schedule(timeout, () -> {
             if (claims.containsKey(request) && !isEnded) {
                 ifOverdue.run();
-                var unused = release(request);
+                var _ = release(request);
             }
         });
     }
@@ -420,7 +418,7 @@ final class Connection {
     private CompletableFuture<Void> free(long request) {
         CompletableFuture<Void> freed = insist(Messages.release(request)).thenAccept(done -> {});
         releases.put(request, freed);
-        var unused = freed.whenComplete((done, failure) -> releases.remove(request));
+        var _ = freed.whenComplete((done, failure) -> releases.remove(request));
         return freed;
     }
 

@@ -91,7 +91,7 @@ final class Connections {
             request.answer.completeExceptionally(refusal);
             return;
         }
-        var unused = request.answer.whenComplete((result, failure) -> remove(request));
+        var _ = request.answer.whenComplete((result, failure) -> remove(request));
         advance();
     }
 
@@ -107,7 +107,7 @@ final class Connections {
             return Coordination.closed();
         }
         SessionLink link = access.sessions();
-        long unused = link.nanoTime(); // throws an exception if the node was not started
+        var _ = link.nanoTime(); // throws an exception if the node was not started
         if (!queue.isEmpty() && queuedBytes + request.bytes + REQUEST_BYTES > link.maxPendingBytes()) {
             return new OverloadedException(queue.size() + " requests of this process wait for a session");
         }
@@ -166,7 +166,7 @@ final class Connections {
         try {
             CompletableFuture<?> attempt =
                     open == null ? Session.open(access, sessionTimeout).thenAccept(this::opened) : open.renew();
-            var unused = attempt.whenComplete((done, failure) -> connected(failure));
+            var _ = attempt.whenComplete((done, failure) -> connected(failure));
         } catch (RuntimeException e) {
             connected(e);
         }

@@ -359,7 +359,7 @@ public final class Coordination implements AutoCloseable {
         }
         SessionLink link = access.sessions();
         CompletableFuture<Applied> read = access.read(query, Consistency.LINEARIZABLE);
-        var unused = read.whenComplete((applied, failure) -> {
+        var _ = read.whenComplete((applied, failure) -> {
             if (failure == null) {
                 Failures.passOn(answer, () -> result.accept(applied.result()));
             } else if (Causes.of(failure) instanceof NotLeaderException && link.nanoTime() < deadline) {
@@ -369,7 +369,7 @@ public final class Coordination implements AutoCloseable {
             }
         });
         if (!read.isDone()) {
-            var unusedHook = answer.whenComplete((done, failure) -> read.cancel(false));
+            var _ = answer.whenComplete((done, failure) -> read.cancel(false));
         }
     }
 
@@ -395,7 +395,7 @@ public final class Coordination implements AutoCloseable {
         CompletableFuture<Bytes> answer = propose(command);
         Object key = new Object();
         leaseReleases.put(key, answer);
-        var unused = answer.whenComplete((done, failure) -> leaseReleases.remove(key));
+        var _ = answer.whenComplete((done, failure) -> leaseReleases.remove(key));
         return answer;
     }
 
@@ -429,7 +429,7 @@ public final class Coordination implements AutoCloseable {
         if (isClosed()) {
             throw closed();
         }
-        long unused = access.sessions().nanoTime(); // throws an exception if the node was not started
+        var _ = access.sessions().nanoTime(); // throws an exception if the node was not started
         candidacies.add(candidacy);
     }
 
@@ -498,7 +498,7 @@ public final class Coordination implements AutoCloseable {
     private void closeWithoutWaiting() {
         subscriptions.forEach(EventSubscription::close);
         if (candidacies.isEmpty()) { // no task needs the session any more, so later requests fail from now on
-            var unused = closeAsync();
+            var _ = closeAsync();
         }
         Thread closing = new Thread(this::close, "raftkit-close-coordination");
         closing.setDaemon(false);

@@ -72,7 +72,7 @@ final class EventSubscription {
         if (isClosed) {
             next.cancel(false);
         }
-        var unused = next.whenComplete((done, failure) -> failed(failure));
+        var _ = next.whenComplete((done, failure) -> failed(failure));
         return next;
     }
 

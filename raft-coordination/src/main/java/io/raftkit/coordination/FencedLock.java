@@ -171,8 +171,8 @@ public final class FencedLock {
     public CompletableFuture<Optional<Held>> tryAcquireAsync() {
         CompletableFuture<Optional<Held>> answer = coordination.newAnswer();
         CompletableFuture<Held> request = request(false);
-        var unusedHook = answer.whenComplete((done, failure) -> request.cancel(false));
-        var unused = request.whenComplete((held, failure) -> {
+        var _ = answer.whenComplete((done, failure) -> request.cancel(false));
+        var _ = request.whenComplete((held, failure) -> {
             if (failure == null) {
                 if (!answer.complete(Optional.of(held))) {
                     held.close(); // the caller no longer waits for it

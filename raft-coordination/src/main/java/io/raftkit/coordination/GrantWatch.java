@@ -151,7 +151,7 @@ final class GrantWatch {
         }
         read(Consistency.LINEARIZABLE);
         if (isLate) {
-            var unused = link.applyRequest(KeepAlive.renewal(session.id(), 0).encode())
+            var _ = link.applyRequest(KeepAlive.renewal(session.id(), 0).encode())
                     .thenAccept(ofLeader -> link.executeApart(() -> read(Consistency.atLeast(ofLeader.index()))));
         }
     }
@@ -166,7 +166,7 @@ final class GrantWatch {
         if (oldest != null) {
             oldest.cancel(false);
         }
-        var unused = read.whenComplete((answer, failure) -> {
+        var _ = read.whenComplete((answer, failure) -> {
             if (failure == null) {
                 answered();
                 EventSubscription.tell(() -> takeState(answer.result()));
@@ -218,7 +218,7 @@ final class GrantWatch {
             send.run();
             return;
         }
-        var unused = request.whenComplete((held, failure) -> forget(request));
+        var _ = request.whenComplete((held, failure) -> forget(request));
         if (isTooMany) {
             request.completeExceptionally(Connection.tooManyClaims());
         } else if (!request.wanted().waits()) {

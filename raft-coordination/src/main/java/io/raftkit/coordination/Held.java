@@ -178,7 +178,7 @@ public final class Held implements AutoCloseable {
         }
         LOG.warn("lost {} with token {}: {}", name, token, reason);
         if (!awaitsClose) {
-            var unused = connection.releaseAfter(this::hasPendingCallbacks, request, CALLBACK_TIMEOUT);
+            var _ = connection.releaseAfter(this::hasPendingCallbacks, request, CALLBACK_TIMEOUT);
             return;
         }
         Duration timeout = stopTimeout();
@@ -236,7 +236,7 @@ public final class Held implements AutoCloseable {
     /** Releases the lock without waiting for the cluster. To wait, call {@code release().join()}. */
     @Override
     public void close() {
-        var unused = hasPendingCallbacks()
+        var _ = hasPendingCallbacks()
                 ? connection.releaseAfter(this::hasPendingCallbacks, request, stopTimeout())
                 : release();
     }

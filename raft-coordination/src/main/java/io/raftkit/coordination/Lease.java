@@ -86,7 +86,7 @@ public final class Lease implements AutoCloseable {
     CompletableFuture<Optional<Lease>> acquire() {
         CompletableFuture<Optional<Lease>> answer = newAnswer();
         coordination.holders.add(this);
-        var unused = answer.whenComplete((lease, failure) -> {
+        var _ = answer.whenComplete((lease, failure) -> {
             if (failure != null || lease.isEmpty()) {
                 coordination.holders.remove(this);
             }
@@ -108,8 +108,8 @@ public final class Lease implements AutoCloseable {
         CompletableFuture<Long> request = take(wanted, false);
         // If the caller gives up, cancel and release at once instead of waiting for the grant, because the caller may
         // close the coordination next.
-        var unusedHook = answer.whenComplete((done, failure) -> request.cancel(false));
-        var unused = request.whenComplete((granted, failure) -> {
+        var _ = answer.whenComplete((done, failure) -> request.cancel(false));
+        var _ = request.whenComplete((granted, failure) -> {
             Throwable cause = failure == null ? null : Causes.of(failure);
             boolean isLate = cause == null
                     && link.clocks().nanosSince(sent) > wanted.latestAnswer().toNanos();
@@ -138,7 +138,7 @@ public final class Lease implements AutoCloseable {
      */
     private void refused(CompletableFuture<Optional<Lease>> answer, int attempt, long refusal) {
         if (refusal == LeaseTable.UNMEASURED && attempt < MAX_ATTEMPTS) {
-            var unused = watch.left(name, SLACK).thenAccept(left -> retryIfSoon(answer, attempt, left));
+            var _ = watch.left(name, SLACK).thenAccept(left -> retryIfSoon(answer, attempt, left));
         } else {
             answer.complete(Optional.empty());
         }
@@ -158,7 +158,7 @@ public final class Lease implements AutoCloseable {
         Runnable stopped =
                 () -> answer.completeExceptionally(new NodeStoppedException("the node or client was closed"));
         link.onClose(stopped);
-        var unused = answer.whenComplete((done, failure) -> link.forget(stopped));
+        var _ = answer.whenComplete((done, failure) -> link.forget(stopped));
         return answer;
     }
 
@@ -252,12 +252,12 @@ public final class Lease implements AutoCloseable {
     /** Releases the lease without waiting for the cluster. */
     @Override
     public void close() {
-        var unused = release();
+        var _ = release();
     }
 
     /** Releases a lease that was never handed to the application, ignoring its minimum duration. */
     private void giveBack() {
-        var unused = release(link.nanoTime());
+        var _ = release(link.nanoTime());
     }
 
     private CompletableFuture<Void> release(long keptUntil) {
@@ -269,7 +269,7 @@ public final class Lease implements AutoCloseable {
     private void release(long keptUntil, long deadline, CompletableFuture<Void> answer) {
         long kept = roundedUp(keptUntil - link.nanoTime());
         CompletableFuture<?> request = coordination.proposeRelease(Messages.releaseLease(name, id, kept));
-        var unused = request.whenComplete((done, failure) -> {
+        var _ = request.whenComplete((done, failure) -> {
             if (failure == null) {
                 answer.complete(null);
             } else if (mayPass(Causes.of(failure)) && link.nanoTime() - deadline < 0) {

@@ -43,7 +43,7 @@ final class LeaseWatch {
 
     /** Begins to follow the leases, unless it does already. It ends when the coordination is closed. */
     void start() {
-        long unused = link.nanoTime(); // throws an exception if the node was not started
+        var _ = link.nanoTime(); // throws an exception if the node was not started
         synchronized (this) {
             if (isStarted) {
                 return;
@@ -56,7 +56,7 @@ final class LeaseWatch {
                 Messages.queryLeases(),
                 this::heard,
                 event -> heard(event.slice(1)));
-        var unusedHandle = coordination.subscribe(news);
+        var _ = coordination.subscribe(news);
         news.read();
     }
 
@@ -120,12 +120,12 @@ final class LeaseWatch {
         CompletableFuture<Bytes> answer = batch.isEmpty()
                 ? CompletableFuture.completedFuture(null)
                 : coordination.propose(Messages.measured(batch));
-        var unused = answer.whenComplete((areRunning, failure) -> {
+        var _ = answer.whenComplete((areRunning, failure) -> {
             if (areRunning == null) {
                 reported();
             } else {
                 forget(batch, areRunning);
-                report(batch.get(batch.size() - 1).name());
+                report(batch.getLast().name());
             }
         });
     }

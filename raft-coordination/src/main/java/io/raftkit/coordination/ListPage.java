@@ -29,7 +29,7 @@ record ListPage(List<LockUse> uses, String next, int seen) {
     /** A cursor into one table: the holders and waiters of its next lock, and an iterator over the later locks. */
     private record Head(List<LockUse> uses, Iterator<List<LockUse>> rest) {
         String lock() {
-            return uses.get(0).lock();
+            return uses.getFirst().lock();
         }
     }
 

@@ -84,7 +84,7 @@ final class Loss extends RequestFuture<Void> {
     @Override
     public CompletableFuture<Void> copy() {
         CompletableFuture<Void> copy = newIncompleteFuture();
-        var unused = anyOf(this, copy)
+        var _ = anyOf(this, copy)
                 .handle((done, failure) -> failure == null ? copy.complete(null) : copy.completeExceptionally(failure));
         return copy;
     }

@@ -82,17 +82,6 @@ record Maps(PersistentMap<Key, Value> values, PersistentMap<Due, Boolean> due) {
         return Optional.of(new TimedCommand<>(roundedUp, Messages.expire()));
     }
 
-    /**
-     * The answer to {@link Messages#QUERY_LIFETIMES}. The flag tells a client of release 0.9.0 that the leader's timer
-     * removes expired entries, so that it stops asking.
-     */
-    Bytes lifetimes() {
-        return Messages.write(target -> {
-            target.writeLong(due.size());
-            target.writeBoolean(true);
-        });
-    }
-
     /** Milliseconds until the next entry expires; 0 if none will. */
     long untilNextExpiry(long timestamp) {
         return due.size() == 0 ? 0 : Math.max(1, due.iterator().next().getKey().at - timestamp);

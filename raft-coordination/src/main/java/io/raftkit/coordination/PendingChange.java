@@ -45,7 +45,7 @@ final class PendingChange<T> extends RequestFuture<T> {
         synchronized (this) {
             sent = proposed;
         }
-        var unused = proposed.whenComplete((result, failure) -> {
+        var _ = proposed.whenComplete((result, failure) -> {
             if (failure == null) {
                 Failures.passOn(this, () -> answered(open, result, next));
             } else if (!isGivenUp()) {

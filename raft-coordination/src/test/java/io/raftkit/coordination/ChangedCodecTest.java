@@ -95,7 +95,7 @@ class ChangedCodecTest {
     @Test
     void unknownFieldIsIgnoredByReadersAndDroppedByPut() {
         List<Integer> heard = new ArrayList<>();
-        var unused = map.listen((key, value) -> value.ifPresent(heard::add));
+        var _ = map.listen((key, value) -> value.ifPresent(heard::add));
         machines.await("the first value", () -> heard.contains(7));
         machines.get(earlier.putAsync("k", "8,red"));
 

@@ -100,14 +100,14 @@ public final class CoordinationSimulation implements LongConsumer {
             Held held = machines.get(coordination.lock("kept").acquireAsync());
             for (int i = 0; i < 3; i++) {
                 machine.pauseBetweenClocks(machines.upTo(300));
-                var unused = coordination.counter("kept").incrementAndGetAsync(); // reads the clocks
+                var _ = coordination.counter("kept").incrementAndGetAsync(); // reads the clocks
                 machine.stepWallClock(machines.random.nextInt(-500, 500));
                 machines.pass(machines.upTo(500).plusMillis(1_500));
             }
             if (!held.isSurelyMine()) {
                 violated("Short Pauses Cost No Lock", "a lock was lost in a healthy cluster");
             }
-            var unused = coordination.closeAsync();
+            var _ = coordination.closeAsync();
         }
 
         /** A backlog of more than two session timeouts costs no lock. */
@@ -119,7 +119,7 @@ public final class CoordinationSimulation implements LongConsumer {
             if (!held.isSurelyMine()) {
                 violated("A Backlog Costs No Lock", "a lock was lost behind a slow state machine");
             }
-            var unused = coordination.closeAsync();
+            var _ = coordination.closeAsync();
         }
 
         /**
@@ -238,7 +238,7 @@ public final class CoordinationSimulation implements LongConsumer {
                 }
                 case 4 -> machine.cut(machines.upTo(9_000));
                 case 5 -> {
-                    var unused = machine.node().snapshot();
+                    var _ = machine.node().snapshot();
                 }
                 case 6 ->
                     machines.all.stream()
@@ -255,7 +255,7 @@ public final class CoordinationSimulation implements LongConsumer {
                     }
                 }
                 default -> {
-                    var unused = machine.node().administration().transferLeadership();
+                    var _ = machine.node().administration().transferLeadership();
                 }
             }
         }
@@ -265,7 +265,7 @@ public final class CoordinationSimulation implements LongConsumer {
             Coordination coordination = Coordination.on(tap, TIMEOUT);
             listeners.run(machine, coordination, tap);
             if (seed % 4 < 2) {
-                var unused = coordination.leases(); // one more subscription
+                var _ = coordination.leases(); // one more subscription
             }
             for (int i = 0; i < PERMITS; i++) {
                 useForever(machine, "file", coordination.leadership("file").lock(), 1);
@@ -446,7 +446,7 @@ public final class CoordinationSimulation implements LongConsumer {
 
         /** Runs a callback. Reports failures that no fault explains, and exceptions, which the future would hide. */
         private <T> void whenDone(CompletableFuture<T> future, BiConsumer<T, @Nullable Throwable> callback) {
-            var unused = future.whenComplete((result, failure) -> {
+            var _ = future.whenComplete((result, failure) -> {
                 Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
                 if (cause != null
                         && !(cause instanceof RaftException

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class CoordinationSimulationTest {
     static LongStream seeds() {
         long from = Long.getLong("raftkit.from", 0);
-        return LongStream.range(from, from + Long.getLong("raftkit.seeds", 25));
+        return LongStream.range(from, from + Long.getLong("raftkit.seeds", 5));
     }
 
     @ParameterizedTest

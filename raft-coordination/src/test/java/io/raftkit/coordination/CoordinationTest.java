@@ -97,7 +97,7 @@ class CoordinationTest {
         List<Held> granted = new ArrayList<>();
         Held first = acquire(at(1).lock("a"));
         for (int i = 0; i < 1_000; i++) {
-            var unused = lock.acquireAsync().thenAccept(granted::add);
+            var _ = lock.acquireAsync().thenAccept(granted::add);
         }
         machines.pass(Duration.ofSeconds(1));
         first.close();

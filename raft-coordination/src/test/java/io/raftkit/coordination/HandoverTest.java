@@ -141,7 +141,7 @@ class HandoverTest {
                 .hasMessageContaining("health of its node");
         assertThat(machines.get(here.counter("n").incrementAndGetAsync())).isEqualTo(1);
         Acquisition waiting = ask(here.lock("b"));
-        var unused = here.closeAsync();
+        var _ = here.closeAsync();
         assertThat(waiting).isCompletedExceptionally();
     }
 
@@ -213,7 +213,7 @@ class HandoverTest {
         start();
         Held held = machines.get(ask(here.lock("a")));
         CompletableFuture<Void> mayReturn = new CompletableFuture<>();
-        var unused = held.lost().thenRun(mayReturn::join);
+        var _ = held.lost().thenRun(mayReturn::join);
         try {
             CompletableFuture<Integer> revoked = revoke();
             machines.pass(MOMENT);

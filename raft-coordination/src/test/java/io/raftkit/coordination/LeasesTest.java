@@ -156,7 +156,7 @@ class LeasesTest {
     private static CompletableFuture<Optional<Lease>> tryInShortProcess(Machines.Machine machine, Duration time) {
         Coordination process = Coordination.on(machine.node());
         return process.leases().tryAcquireAsync("job", time, time).whenComplete((lease, failure) -> {
-            var unused = process.closeAsync();
+            var _ = process.closeAsync();
         });
     }
 
@@ -395,7 +395,7 @@ class LeasesTest {
 
     private void schedule(
             Machines.Machine machine, Supplier<CompletableFuture<Optional<Lease>>> turn, List<Long> runs) {
-        var unused = turn.get().whenComplete((lease, failure) -> {
+        var _ = turn.get().whenComplete((lease, failure) -> {
             if (failure == null && lease.isPresent()) {
                 runs.add(machines.time.now());
                 machine.later(machines.upTo(3_000), lease.get()::close);
@@ -417,7 +417,7 @@ class LeasesTest {
             case 4 -> machine.stepWallClock(machines.upTo(60_000).toMillis());
             case 5 -> machine.fillDisk(machines.upTo(12_000));
             default -> {
-                var unused = machine.node().administration().transferLeadership();
+                var _ = machine.node().administration().transferLeadership();
             }
         }
     }

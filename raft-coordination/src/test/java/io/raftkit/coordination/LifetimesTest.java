@@ -67,7 +67,7 @@ class LifetimesTest {
         follower.cut(Duration.ofSeconds(10));
         machines.get(map.putAsync("x", "1", LIFETIME));
         for (int i = 0; i < 400; i++) {
-            var unused = writer.counter("n").incrementAndGetAsync();
+            var _ = writer.counter("n").incrementAndGetAsync();
             machines.pass(Duration.ofMillis(5));
         }
         machines.get(writer.closeAsync());
@@ -88,16 +88,6 @@ class LifetimesTest {
         assertThat(seen).containsExactly("x=1", "x=");
         machines.pass(LIFETIME);
         assertThat(follower.node().status().lastIndex()).isEqualTo(before + 1);
-    }
-
-    /** Such a client would otherwise remove expired entries itself, and keep asking. */
-    @Test
-    void aClientOfTheLastReleaseIsToldThatTimersWork() {
-        machines.get(map.putAsync("x", "1", LIFETIME));
-
-        Bytes answer = machines.get(writer.query(Bytes.wrap(new byte[] {Messages.QUERY_LIFETIMES, 1})));
-
-        assertThat(answer.toByteArray()).containsExactly(0, 0, 0, 0, 0, 0, 0, 1, 1);
     }
 
     @Test

@@ -48,7 +48,7 @@ class ListenersTest {
 
     private List<String> listen(String map) {
         List<String> seen = new ArrayList<>();
-        var unused = listen(map, seen);
+        var _ = listen(map, seen);
         return seen;
     }
 
@@ -59,7 +59,7 @@ class ListenersTest {
             seen.add(listen(i % 2 == 0 ? "a" : "a" + i));
             machines.get(writing.counter("n").incrementAndGetAsync()); // the next listener begins at another index
         }
-        var unused = listening.leases();
+        var _ = listening.leases();
         Held held = machines.get(writing.lock("l").acquireAsync());
         CompletableFuture<Held> waiting = listening.lock("l").acquireAsync();
         machines.pass(SECOND);
@@ -188,7 +188,7 @@ class ListenersTest {
     @Test
     void requestForEventsEndsWithTheCoordination() {
         listen("a");
-        var unused = listening.leases();
+        var _ = listening.leases();
         machines.get(listening.lock("l").acquireAsync());
         assertThat(tap.openEventRequests).isPositive();
 

@@ -71,9 +71,9 @@ class LosingTest {
     void callbackThatBlocksHoldsUpNoOtherAndTheReleaseOnlyForASecond() {
         Held other = machines.get(here.lock("b").acquireAsync());
         CompletableFuture<Void> mayReturn = new CompletableFuture<>();
-        var unused = held.lost().thenRun(mayReturn::join);
+        var _ = held.lost().thenRun(mayReturn::join);
         CompletableFuture<String> thread = new CompletableFuture<>();
-        var unusedOther = other.lost()
+        var _ = other.lost()
                 .thenRun(() -> thread.complete(Thread.currentThread().getName()));
         CompletableFuture<Held> next = there.lock("a").acquireAsync();
         try {
@@ -104,7 +104,7 @@ class LosingTest {
         AtomicInteger ran = new AtomicInteger();
         for (int i = 0; i < 3_000; i++) {
             CompletableFuture<Void> given = held.lost();
-            var unused = given.thenRun(ran::incrementAndGet);
+            var _ = given.thenRun(ran::incrementAndGet);
             assertThat(given.cancel(false)).isTrue();
         }
         assertThat(kept).isNotDone();
@@ -127,7 +127,7 @@ class LosingTest {
     void closeAfterALossIsNoCleanStop() {
         follower.cut(TIMEOUT.multipliedBy(3));
         machines.get(there.lock("a").acquireAsync());
-        var unused = here.closeAsync();
+        var _ = here.closeAsync();
         assertThat(held.lost()).isDone();
         assertThat(held.isStoppedCleanly()).isFalse();
     }
@@ -148,7 +148,7 @@ class LosingTest {
         assertThat(lost.isDone()).isFalse();
 
         CountDownLatch told = new CountDownLatch(1);
-        var unused = held.lost().orTimeout(1, TimeUnit.DAYS).thenRun(told::countDown);
+        var _ = held.lost().orTimeout(1, TimeUnit.DAYS).thenRun(told::countDown);
         machines.get(here.closeAsync());
         assertThat(told.await(1, TimeUnit.MINUTES)).isTrue();
     }

@@ -26,7 +26,7 @@ class ManyLocksTest {
     }
 
     private void acquire(long session, String lock) {
-        long unused = apply(session, Messages.acquire(1, new PermitRequest(lock, 1, true, "")));
+        var _ = apply(session, Messages.acquire(1, new PermitRequest(lock, 1, true, "")));
     }
 
     private static long allocated(Runnable task) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** What users are told who are new to this. */
 @Tag("full")
-@Tag("system")
+@Tag("runbooks")
 class MistakesIT {
     /** They should have passed {@code node.machine("coordination")}. */
     @Test

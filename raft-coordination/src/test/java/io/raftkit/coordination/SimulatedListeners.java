@@ -133,7 +133,7 @@ final class SimulatedListeners {
         String name = any(MAPS);
         String key = any(KEYS);
         ReplicatedMap<String> map = coordination.map(name, Codec.TEXT);
-        var unused = map.getAsync(key)
+        var _ = map.getAsync(key)
                 .thenCompose(present -> increment(map, key, present).thenAccept(isDone -> {
                     if (isDone) {
                         acknowledged.merge(name + "/" + key, number(present) + 1, Math::max);

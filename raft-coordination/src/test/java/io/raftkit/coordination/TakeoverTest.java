@@ -94,7 +94,7 @@ class TakeoverTest {
     }
 
     private void useForever(Machines.Machine machine, FencedLock lock) {
-        var unused = lock.acquireAsync().thenAccept(held -> {
+        var _ = lock.acquireAsync().thenAccept(held -> {
             holders.add(machine.id); // a grant shows that its failure is over; a further use does not
             use(machine, lock, held, USES);
         });

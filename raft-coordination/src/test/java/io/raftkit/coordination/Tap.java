@@ -79,7 +79,7 @@ final class Tap implements RaftAccess {
     private static <T> CompletableFuture<T> deliver(
             CompletableFuture<T> request, Consumer<Runnable> delivery, BiConsumer<T, @Nullable Throwable> count) {
         CompletableFuture<T> answer = new CompletableFuture<>();
-        var unused = request.whenComplete((result, failure) -> delivery.accept(() -> {
+        var _ = request.whenComplete((result, failure) -> delivery.accept(() -> {
             count.accept(result, failure);
             if (failure == null) {
                 answer.complete(result);
@@ -87,7 +87,7 @@ final class Tap implements RaftAccess {
                 answer.completeExceptionally(failure);
             }
         }));
-        var unusedHook = answer.whenComplete((result, failure) -> request.cancel(false));
+        var _ = answer.whenComplete((result, failure) -> request.cancel(false));
         return answer;
     }
 

@@ -39,7 +39,7 @@ class WaitingRequestsTest {
     void changesKeepTheirOrderWhileTheSessionOpens() {
         Counter counter = here.counter("n");
         List<CompletableFuture<Long>> answers = new ArrayList<>();
-        var unused = here.map("m", Codec.TEXT)
+        var _ = here.map("m", Codec.TEXT)
                 .putAsync("x", "x".repeat(2 << 20))
                 .whenComplete((former, failure) -> answers.add(counter.incrementAndGetAsync()));
         for (int i = 0; i < 9; i++) {
@@ -56,7 +56,7 @@ class WaitingRequestsTest {
         List<Integer> order = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
             int number = i;
-            var unused = here.lock("a").acquireAsync().thenAccept(held -> {
+            var _ = here.lock("a").acquireAsync().thenAccept(held -> {
                 order.add(number);
                 held.close();
             });

@@ -13,45 +13,35 @@ final class HostMessages {
     private HostMessages() {}
 
     static MessageBody encode(HostMessage message) {
-        if (message instanceof HostMessage.ClientPort port) {
-            return new MessageBody.Protobuf(
-                    EnvelopeV1.CLIENT_PORT_FIELD_NUMBER,
-                    ClientAddressV1.newBuilder().setAddress(port.address()).build());
-        }
-        if (message instanceof HostMessage.IsHost) {
-            return new MessageBody.Protobuf(EnvelopeV1.IS_HOST_FIELD_NUMBER, IsHostV1.getDefaultInstance());
-        }
-        if (message instanceof HostMessage.Leading leading) {
-            return MoveMessages.encode(leading);
-        }
-        if (message instanceof HostMessage.MoveRequest request) {
-            return MoveMessages.encode(request);
-        }
-        if (message instanceof HostMessage.MoveResponse response) {
-            return MoveMessages.encode(response);
-        }
-        if (message instanceof HostMessage.Placing placing) {
-            return new MessageBody.Protobuf(
-                    EnvelopeV1.PLACING_FIELD_NUMBER,
-                    PlacingV1.newBuilder()
-                            .setContent(SharedBytes.toProtobuf(placing.content()))
-                            .build());
-        }
-        if (message instanceof HostMessage.GroupGone) {
-            return new MessageBody.Protobuf(EnvelopeV1.GROUP_GONE_FIELD_NUMBER, GroupGoneV1.getDefaultInstance());
-        }
-        if (message instanceof HostMessage.Beat beat) {
-            return new MessageBody.Protobuf(
-                    EnvelopeV1.BEAT_FIELD_NUMBER,
-                    BeatV1.newBuilder()
-                            .setStart(beat.start())
-                            .setSentAt(beat.sentAt())
-                            .setEcho(beat.echo())
-                            .setSlowdown(beat.slowdown())
-                            .setStarting(beat.isStarting())
-                            .build());
-        }
-        throw new IllegalStateException("no encoding for " + message.getClass());
+        return switch (message) {
+            case HostMessage.ClientPort port ->
+                new MessageBody.Protobuf(
+                        EnvelopeV1.CLIENT_PORT_FIELD_NUMBER,
+                        ClientAddressV1.newBuilder().setAddress(port.address()).build());
+            case HostMessage.IsHost _ ->
+                new MessageBody.Protobuf(EnvelopeV1.IS_HOST_FIELD_NUMBER, IsHostV1.getDefaultInstance());
+            case HostMessage.Leading leading -> MoveMessages.encode(leading);
+            case HostMessage.MoveRequest request -> MoveMessages.encode(request);
+            case HostMessage.MoveResponse response -> MoveMessages.encode(response);
+            case HostMessage.Placing placing ->
+                new MessageBody.Protobuf(
+                        EnvelopeV1.PLACING_FIELD_NUMBER,
+                        PlacingV1.newBuilder()
+                                .setContent(SharedBytes.toProtobuf(placing.content()))
+                                .build());
+            case HostMessage.GroupGone _ ->
+                new MessageBody.Protobuf(EnvelopeV1.GROUP_GONE_FIELD_NUMBER, GroupGoneV1.getDefaultInstance());
+            case HostMessage.Beat beat ->
+                new MessageBody.Protobuf(
+                        EnvelopeV1.BEAT_FIELD_NUMBER,
+                        BeatV1.newBuilder()
+                                .setStart(beat.start())
+                                .setSentAt(beat.sentAt())
+                                .setEcho(beat.echo())
+                                .setSlowdown(beat.slowdown())
+                                .setStarting(beat.isStarting())
+                                .build());
+        };
     }
 
     static HostMessage.Beat decode(BeatV1 beat) {

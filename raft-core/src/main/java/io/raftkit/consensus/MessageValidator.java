@@ -1,9 +1,7 @@
 package io.raftkit.consensus;
 
-import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.model.Snapshot;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,30 +53,21 @@ final class MessageValidator {
     }
 
     private static LogId lastNamed(Message.OfTerm message) {
-        if (message instanceof Message.AppendEntries request) {
-            List<LogEntry> entries = request.entries();
-            return entries.isEmpty()
-                    ? request.previous()
-                    : entries.get(entries.size() - 1).id();
-        }
-        if (message instanceof Message.AppendEntriesResponse response) {
-            return response.match();
-        }
-        if (message instanceof Message.InstallSnapshot request) {
-            return request.snapshot().lastIncluded();
-        }
-        if (message instanceof QuietMessage.Mark mark) {
-            return mark.last();
-        }
-        if (message instanceof Message.InstallSnapshotResponse response) {
-            return response.lastIncluded();
-        }
-        if (message instanceof Message.RequestVote request) {
-            return request.lastLog();
-        }
-        if (message instanceof Message.RequestPreVote request) {
-            return request.lastLog();
-        }
-        return LogId.ZERO;
+        return switch (message) {
+            case Message.AppendEntries request ->
+                request.entries().isEmpty()
+                        ? request.previous()
+                        : request.entries().getLast().id();
+            case Message.AppendEntriesResponse response -> response.match();
+            case Message.InstallSnapshot request -> request.snapshot().lastIncluded();
+            case QuietMessage.Mark mark -> mark.last();
+            case Message.InstallSnapshotResponse response -> response.lastIncluded();
+            case Message.RequestVote request -> request.lastLog();
+            case Message.RequestPreVote request -> request.lastLog();
+            case Message.PreVoteResponse _,
+                    Message.VoteResponse _,
+                    Message.TimeoutNow _,
+                    QuietMessage.Acknowledgement _ -> LogId.ZERO;
+        };
     }
 }

@@ -79,6 +79,6 @@ public final class RestoredMembers {
     }
 
     private static long fingerprint(Configuration stored) {
-        return stored.members().get(0).incarnation().value().getLeastSignificantBits();
+        return stored.members().getFirst().incarnation().value().getLeastSignificantBits();
     }
 }

@@ -58,8 +58,8 @@ final class Spares {
                 next = next.with(learner.with(Suffrage.VOTER));
             }
         } else if (server.quorum().holds(followers::isWorking)) {
-            next = next.with(silentVoters(0).get(0).with(Suffrage.LEARNER));
-            next = next.with(ready.get(0).with(Suffrage.VOTER));
+            next = next.with(silentVoters(0).getFirst().with(Suffrage.LEARNER));
+            next = next.with(ready.getFirst().with(Suffrage.VOTER));
         }
         return next;
     }

@@ -21,7 +21,7 @@ final class UncommittedBytes {
 
     void appended(List<LogEntry> entries) {
         long bytes = LogEntry.sizeBytes(entries);
-        batches.addLast(new Batch(entries.get(entries.size() - 1).index(), bytes));
+        batches.addLast(new Batch(entries.getLast().index(), bytes));
         total += bytes;
     }
 

@@ -147,7 +147,7 @@ public final class ClosedReplica {
                 while (copied < found.lastIndex()) {
                     List<LogEntry> entries = log.read(copied, found.lastIndex(), BATCH_BYTES);
                     await.accept(copy.write(LogWrite.append(entries)));
-                    copied = entries.get(entries.size() - 1).index();
+                    copied = entries.getLast().index();
                 }
             }
         }

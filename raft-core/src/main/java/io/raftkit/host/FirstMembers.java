@@ -36,7 +36,7 @@ public record FirstMembers(List<Endpoint> members, @Nullable Suffrage joinAs) {
     /** Parses the result of {@link #encode}; empty if the text is corrupt. */
     static Optional<FirstMembers> decode(String text) {
         List<String> lines = text.lines().toList();
-        if (lines.size() < 3 || !lines.get(lines.size() - 1).equals(END)) {
+        if (lines.size() < 3 || !lines.getLast().equals(END)) {
             return Optional.empty();
         }
         try {
@@ -44,7 +44,7 @@ public record FirstMembers(List<Endpoint> members, @Nullable Suffrage joinAs) {
                     lines.subList(1, lines.size() - 1).stream()
                             .map(Endpoint::parse)
                             .toList(),
-                    lines.get(0).equals(FIRST) ? null : Suffrage.valueOf(lines.get(0))));
+                    lines.getFirst().equals(FIRST) ? null : Suffrage.valueOf(lines.getFirst())));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }

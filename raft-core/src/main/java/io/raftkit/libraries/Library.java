@@ -2,6 +2,7 @@ package io.raftkit.libraries;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -34,7 +35,7 @@ public enum Library {
     GUAVA("Guava", "31 to 33", "com.google.common.", "guava cache.Cache"),
     ECLIPSE_COLLECTIONS(
             "Eclipse Collections",
-            "10.4",
+            "10.4 to 13",
             "org.eclipse.collections.",
             "eclipse-collections-api api.LongIterable",
             "eclipse-collections impl.Counter");
@@ -78,8 +79,8 @@ public enum Library {
                         errors.stream().flatMap(error -> thrower(error).stream()))
                 .flatMap(text -> Stream.of(values()).filter(library -> library.isNamedIn(text)))
                 .findFirst()
-                .map(library -> library.title + " does not fit: " + library.versions() + " (" + firstLine(errors.get(0))
-                        + "). See docs/reference/COMPATIBILITY.md of RaftKit");
+                .map(library -> library.title + " does not fit: " + library.versions() + " ("
+                        + firstLine(errors.getFirst()) + "). See docs/reference/COMPATIBILITY.md of RaftKit");
     }
 
     private static List<Throwable> linkageErrorAndCauses(Throwable failure) {
@@ -116,6 +117,22 @@ public enum Library {
         return Library.class.getModule().isNamed()
                 ? ". On the module path, start Java with --add-modules " + modules + ", or require that in your module"
                 : "";
+    }
+
+    /**
+     * The reason and cure if the JVM has denied a library its native code; empty if {@code failure} has another cause.
+     *
+     * @param module the library's module, for the advice on the module path
+     */
+    public static Optional<String> explainDenial(Throwable failure, String module) {
+        // After the first attempt, only the message of a class's failed initialization names the exception.
+        boolean isDenied = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .anyMatch(each -> each.toString().contains(IllegalCallerException.class.getName()));
+        String allowed = Library.class.getModule().isNamed() ? module : "ALL-UNNAMED";
+        return isDenied
+                ? Optional.of("the JVM denies native access: start Java with --enable-native-access=" + allowed)
+                : Optional.empty();
     }
 
     /** The versions that were found, and those that are needed. */

@@ -82,7 +82,7 @@ public final class NamedMachines extends AbstractList<StateMachine> implements R
 
     /** Whether the application accepts other names and another order. Every name then counts as removed. */
     public boolean isRestoredByName() {
-        return absent.isRemoved(parts.get(0).address());
+        return absent.isRemoved(parts.getFirst().address());
     }
 
     /**

@@ -27,7 +27,7 @@ public final class NextEvents extends RequestFuture<List<Published>> {
         this.select = select;
         this.filter = EventFilter.of(prefixes);
         this.link = link;
-        var unused = whenComplete((result, failure) -> request.cancel(false));
+        var _ = whenComplete((result, failure) -> request.cancel(false));
     }
 
     /** Waits for the events of the state machine at {@code address} after {@code index}. */
@@ -51,12 +51,12 @@ public final class NextEvents extends RequestFuture<List<Published>> {
         if (isDone()) {
             sent.cancel(false);
         }
-        var unused = sent.whenComplete((published, failure) -> {
+        var _ = sent.whenComplete((published, failure) -> {
             if (failure != null) {
                 completeExceptionally(failure);
                 return;
             }
-            long last = published.get(published.size() - 1).index();
+            long last = published.getLast().index();
             List<Published> own = published.stream()
                     .map(this::own)
                     .filter(each -> !each.events().isEmpty() || (each.index() == last && !filter.isAll()))

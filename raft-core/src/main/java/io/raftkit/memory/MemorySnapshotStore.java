@@ -113,7 +113,7 @@ public final class MemorySnapshotStore implements SnapshotStore, CheckpointStore
     public synchronized Optional<Snapshot> latest() {
         return committed.isEmpty()
                 ? Optional.empty()
-                : Optional.of(committed.get(committed.size() - 1).snapshot());
+                : Optional.of(committed.getLast().snapshot());
     }
 
     @Override

@@ -39,9 +39,7 @@ public record RecoveredLog(
 
     /** The last entry, or the base if the log is empty. */
     public LogId last() {
-        long term = termStarts.isEmpty()
-                ? base.term()
-                : termStarts.get(termStarts.size() - 1).term();
+        long term = termStarts.isEmpty() ? base.term() : termStarts.getLast().term();
         return new LogId(term, lastIndex);
     }
 
@@ -135,9 +133,7 @@ public record RecoveredLog(
             termStarts.removeIf(start -> start.index() > index);
             configurations.removeIf(entry -> entry.index() > index);
             lastIndex = Math.min(lastIndex, index);
-            lastTerm = termStarts.isEmpty()
-                    ? base.term()
-                    : termStarts.get(termStarts.size() - 1).term();
+            lastTerm = termStarts.isEmpty() ? base.term() : termStarts.getLast().term();
         }
 
         /** Removes all entries: a snapshot that ends at {@code lastIncluded} has replaced them. */

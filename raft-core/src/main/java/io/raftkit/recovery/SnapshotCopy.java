@@ -92,7 +92,7 @@ record SnapshotCopy(Stores from, Stores to, GroupId group, NodeId self) {
     private Optional<Snapshot> copy(SnapshotStore source, SnapshotStore target, RecoveredLog log) throws IOException {
         List<Snapshot> all = source.list();
         // Keep the snapshots' own incarnation. Recording the log's would make the node accept foreign snapshots.
-        target.recordIncarnation(all.isEmpty() ? log.incarnation() : source.incarnationOf(all.get(0)));
+        target.recordIncarnation(all.isEmpty() ? log.incarnation() : source.incarnationOf(all.getFirst()));
         Optional<Snapshot> present = target.latest();
         if (present.isPresent() && !all.contains(present.get()) && !isOwn(present.get(), all, log)) {
             throw StoreMove.refusal(self, "the target has the snapshots of another log: name an empty store");

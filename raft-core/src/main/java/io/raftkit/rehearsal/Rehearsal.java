@@ -67,7 +67,7 @@ public final class Rehearsal {
     /** Does nothing after the first call in this JVM. */
     public static void runOnce() {
         if (!IS_BEGUN.getAndSet(true)) {
-            var unused = new Rehearsal().run();
+            var _ = new Rehearsal().run();
         }
     }
 
@@ -78,7 +78,7 @@ public final class Rehearsal {
             cores.keySet().forEach(id -> settle(id, new Input.Tick()));
         }
         NodeId first =
-                Objects.requireNonNull(core(MEMBERS.get(0).id()).status(0).leader());
+                Objects.requireNonNull(core(MEMBERS.getFirst().id()).status(0).leader());
         settle(first, new Input.TransferLeadership(new RequestId(first, 1), null));
         for (NodeId id : cores.keySet()) {
             settle(id, new Input.Propose(List.of(new Proposal(new RequestId(id, 2), Bytes.EMPTY))));

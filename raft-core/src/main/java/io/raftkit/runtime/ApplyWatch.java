@@ -68,7 +68,7 @@ final class ApplyWatch {
                             + " captureQuery, and let each wrapper of the state machine delegate that method",
                     settings);
         } else if (early.availability().isLeader()) {
-            var unused = node.changes().transferLeadership(null, false);
+            var _ = node.changes().transferLeadership(null, false);
         }
     }
 }

@@ -114,7 +114,7 @@ final class LogWriter {
             CompletionStage<Void> write, long sequence, long bytes, Consumer<List<Effect>> perform) {
         inbox.writing(bytes);
         probe.writing(sequence);
-        var unused = write.whenComplete((done, failure) -> {
+        var _ = write.whenComplete((done, failure) -> {
             inbox.writing(-bytes);
             if (failure == null) {
                 inbox.persisted(sequence);

@@ -32,7 +32,7 @@ public final class ThreadEventLoops implements EventLoops {
             return;
         }
         CountDownLatch completed = new CountDownLatch(1);
-        var unused = stage.whenComplete((result, failure) -> completed.countDown());
+        var _ = stage.whenComplete((result, failure) -> completed.countDown());
         try {
             if (!completed.await(most.toNanos(), TimeUnit.NANOSECONDS)) {
                 LOG.debug("the awaited stage has not completed within {}", Durations.text(most));

@@ -71,8 +71,7 @@ final class ThreadLoop implements LendingLoop, Runnable {
     /** Creates a loop that uses {@code tasks}, which must be an empty, thread-safe queue. */
     ThreadLoop(String name, Queue<Runnable> tasks) {
         this.tasks = tasks;
-        thread = new Thread(this, name);
-        thread.setDaemon(true);
+        thread = Thread.ofPlatform().name(name).daemon().unstarted(this);
         apart = new CallbackThreads(name + "-callback");
     }
 
@@ -309,7 +308,7 @@ final class ThreadLoop implements LendingLoop, Runnable {
                 if (lastTask.isDone()) {
                     TimeUnit.NANOSECONDS.timedJoin(thread, Math.min(left, STUCK_CHECK_NANOS));
                 } else {
-                    boolean unused = ended.await(Math.min(left, STUCK_CHECK_NANOS), TimeUnit.NANOSECONDS);
+                    var _ = ended.await(Math.min(left, STUCK_CHECK_NANOS), TimeUnit.NANOSECONDS);
                 }
             } catch (InterruptedException e) {
                 isInterrupted = true;

@@ -21,7 +21,7 @@ public record TypedCommand(Object receiver, Object value) {
     public static List<TypedCommand> in(StateMachine machine, ApplyContext context, Bytes command) {
         return CommandProbe.arrivals(machine, command).stream()
                 .map(each -> new TypedCommand(
-                        ((StateMachine) each.layer()).wrappedStateMachines().get(0),
+                        ((StateMachine) each.layer()).wrappedStateMachines().getFirst(),
                         each.layer().decode(context, each.command())))
                 .toList();
     }

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * {@link OverloadedException} is API, and only sessions need this code.
  */
 public enum Bottleneck {
-    /** The links or disks. Sessions of 0.9.0 recognise this bottleneck by its reason. */
+    /** The links or disks. A follower recognises this bottleneck by the reason in the leader's refusal. */
     COMMITS(Phrase.UNCOMMITTED.toString()),
     STATE_MACHINE("the leader gets commands faster than its state machine applies them: send fewer");
 

@@ -67,7 +67,7 @@ public final class ClientSession {
             synchronized (ClientSession.this) {
                 if (command != null) {
                     command.isGivenUp = true;
-                    var unused = withdraw();
+                    var _ = withdraw();
                 }
             }
         }
@@ -180,7 +180,7 @@ public final class ClientSession {
 
     public CompletableFuture<Void> ended() {
         RequestFuture<Void> ended = new RequestFuture<>(isOwnThread);
-        var unused = ended.whenComplete((nothing, failure) -> forget(ended));
+        var _ = ended.whenComplete((nothing, failure) -> forget(ended));
         synchronized (this) {
             if (end == null) {
                 awaitingEnd.add(ended);
@@ -363,7 +363,7 @@ public final class ClientSession {
     private void sendAll() {
         for (Attempt next = beginSending(); next != null; next = takeUnsent()) {
             Attempt sent = next;
-            var unused = link.applyRequest(sent.request.encode())
+            var _ = link.applyRequest(sent.request.encode())
                     .whenComplete((applied, failure) -> answered(sent, applied, failure));
         }
     }
@@ -501,7 +501,7 @@ public final class ClientSession {
             window.isOverloaded = false;
         }
         if (sent.command.isGivenUp) {
-            var unused = window.withdraw(sent.command);
+            var _ = window.withdraw(sent.command);
         }
         resendLater();
     }
@@ -536,7 +536,7 @@ public final class ClientSession {
 
     public void close() {
         end(() -> unknown("the session was closed"), () -> notSent("the session was closed"));
-        var unused = link.applyRequest(new SessionRequest.Close(id).encode());
+        var _ = link.applyRequest(new SessionRequest.Close(id).encode());
     }
 
     /**

@@ -185,7 +185,7 @@ final class CommandWindow {
     void withdrawIfLate(long answerAt) {
         Command next = unsent.peekFirst();
         if (next != null && next.hasDeadline && next.deadline - answerAt < 0) {
-            var unused = withdraw(next);
+            var _ = withdraw(next);
         }
     }
 

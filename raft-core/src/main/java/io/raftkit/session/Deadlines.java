@@ -40,7 +40,7 @@ final class Deadlines {
     /** Runs the task after this time, unless {@code answer} is complete by then. */
     void add(Duration time, CompletableFuture<?> answer, Runnable task) {
         Deadline added = add(link.nanoTime() + nanos(time), task);
-        var unused = answer.whenComplete((result, failure) -> remove(added));
+        var _ = answer.whenComplete((result, failure) -> remove(added));
     }
 
     private synchronized Deadline add(long at, Runnable task) {

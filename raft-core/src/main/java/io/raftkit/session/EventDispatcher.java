@@ -200,9 +200,9 @@ public final class EventDispatcher {
      */
     private void send(Request request) {
         CompletableFuture<List<Published>> sent = source.events(request.index, request.filter.prefixes());
-        var unusedHook = request.unwanted.thenRun(() -> sent.cancel(false));
+        var _ = request.unwanted.thenRun(() -> sent.cancel(false));
         AtomicBoolean isReadyAtOnce = new AtomicBoolean(true);
-        var unused = sent.whenComplete((published, failure) -> {
+        var _ = sent.whenComplete((published, failure) -> {
             if (failure != null) {
                 failed(request, Causes.of(failure));
             } else if (isReadyAtOnce.get()) {
@@ -222,7 +222,7 @@ public final class EventDispatcher {
                 return;
             }
             cursor.request = null;
-            cursor.index = published.get(published.size() - 1).index();
+            cursor.index = published.getLast().index();
             overtaken = request.filter.isAll() ? mergeInto(cursor, request.index) : List.of();
         }
         overtaken.forEach(Request::cancel);

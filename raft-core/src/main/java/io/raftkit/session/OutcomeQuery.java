@@ -101,7 +101,7 @@ public final class OutcomeQuery {
      * @param assumed is returned if the handle no longer has the command, because a node has refused it
      */
     public @Nullable MachinePrefix machine(@Nullable MachinePrefix assumed) {
-        SessionRequest last = handle.requests().get(handle.requests().size() - 1);
+        SessionRequest last = handle.requests().getLast();
         return last instanceof SessionRequest.Apply apply ? MachinePrefix.allIn(apply.command()) : assumed;
     }
 
@@ -109,7 +109,7 @@ public final class OutcomeQuery {
     public CompletableFuture<Bytes> ask() {
         Runnable stop = () -> fail("because the node or client has stopped");
         link.onClose(stop);
-        var unused = answer.whenComplete((result, failure) -> {
+        var _ = answer.whenComplete((result, failure) -> {
             link.forget(stop);
             open.values().forEach(request -> request.cancel(false));
         });
@@ -143,7 +143,7 @@ public final class OutcomeQuery {
 
     private void probe(int unanswered) {
         probes.incrementAndGet();
-        var unused = send(new SessionRequest.KeepAlive(handle.session(), 0)).whenComplete((applied, failure) -> {
+        var _ = send(new SessionRequest.KeepAlive(handle.session(), 0)).whenComplete((applied, failure) -> {
             probes.decrementAndGet();
             if (failure == null) {
                 askAgain(unanswered);
@@ -175,9 +175,9 @@ public final class OutcomeQuery {
         int last = handle.requests().size() - 1;
         for (int i = decided.get(); i < last; i++) {
             int upTo = i + 1;
-            var unused = send(i).whenComplete((applied, failure) -> earlierAnswered(upTo, applied, failure));
+            var _ = send(i).whenComplete((applied, failure) -> earlierAnswered(upTo, applied, failure));
         }
-        var unused = send(last).whenComplete((applied, failure) -> {
+        var _ = send(last).whenComplete((applied, failure) -> {
             if (applied == null) {
                 failed(lastRound + 1, failure);
             } else {
@@ -192,7 +192,7 @@ public final class OutcomeQuery {
                 refused.contains(position) && request instanceof SessionRequest.Apply apply
                         ? apply.skipped()
                         : request);
-        var unused = sent.whenComplete((applied, failure) -> {
+        var _ = sent.whenComplete((applied, failure) -> {
             boolean isNewlyRefused = failure instanceof InvalidRequestException && refused.add(position);
             if (isNewlyRefused && position == handle.requests().size() - 1) {
                 refusal = String.valueOf(failure.getMessage());
@@ -205,7 +205,7 @@ public final class OutcomeQuery {
         CompletableFuture<Applied> sent = link.applyRequest(request.encode(), handle.cluster());
         long number = sentCount.incrementAndGet();
         open.put(number, sent);
-        var unused = sent.whenComplete((applied, failure) -> open.remove(number));
+        var _ = sent.whenComplete((applied, failure) -> open.remove(number));
         if (answer.isDone()) {
             sent.cancel(false);
         }

@@ -81,7 +81,7 @@ final class Renewal {
     }
 
     private void send(KeepAlive request, ClockReading now, Runnable whenDone) {
-        var unused = link.applyRequest(request.encode()).whenComplete((applied, failure) -> {
+        var _ = link.applyRequest(request.encode()).whenComplete((applied, failure) -> {
             if (applied == null && link.isGroupUnknown()) {
                 session.groupRemoved();
             } else if (applied == null) {

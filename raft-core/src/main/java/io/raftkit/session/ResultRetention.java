@@ -50,8 +50,8 @@ final class ResultRetention {
             isBusy = !requests.isEmpty();
         }
         for (KeepAlive request : requests) {
-            boolean isLast = request.equals(requests.get(requests.size() - 1));
-            var unused = link.applyRequest(request.encode())
+            boolean isLast = request.equals(requests.getLast());
+            var _ = link.applyRequest(request.encode())
                     .whenComplete((applied, failure) ->
                             answered(request, failure == null || failure instanceof InvalidRequestException, isLast));
         }

@@ -66,7 +66,7 @@ public final class SessionOpenLimiter {
     }
 
     private void begin(Waiting opening) {
-        var unused = opening.opened().whenComplete((session, failure) -> {
+        var _ = opening.opened().whenComplete((session, failure) -> {
             ended(link.nanoTime());
             due.run();
         });

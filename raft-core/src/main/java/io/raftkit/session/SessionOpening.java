@@ -62,7 +62,7 @@ public final class SessionOpening<S> {
     public CompletableFuture<S> begin() {
         Runnable stop = () -> opened.completeExceptionally(ClientSession.stopped(link));
         link.onClose(stop);
-        var unused = opened.whenComplete((session, failure) -> link.forget(stop));
+        var _ = opened.whenComplete((session, failure) -> link.forget(stop));
         if (link instanceof SessionOpenLimiter.Owner limited) {
             limited.openings().add(opened, () -> attemptAfter(0));
         } else {
@@ -77,7 +77,7 @@ public final class SessionOpening<S> {
             return;
         }
         ClockReading sentAt = link.clocks();
-        var unused = link.applyRequest(new SessionRequest.Open((int) timeout.toMillis()).encode())
+        var _ = link.applyRequest(new SessionRequest.Open((int) timeout.toMillis()).encode())
                 .whenComplete((applied, failure) -> {
                     if (failure == null
                             && SessionResponse.decode(applied.result()).isDone()) {

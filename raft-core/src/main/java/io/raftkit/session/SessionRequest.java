@@ -134,11 +134,6 @@ public sealed interface SessionRequest {
                 && encoded.longAt(1 + 2 * Long.BYTES) == RENEWAL;
     }
 
-    /** Whether an encoded request is a {@link KeepAlive}, but no renewal. Release 0.9.0 sends only these. */
-    static boolean isOrderedKeepAlive(Bytes encoded) {
-        return !encoded.isEmpty() && encoded.at(0) == KEEP_ALIVE && !renews(encoded);
-    }
-
     /** The sessions that the request in an entry may end. */
     static List<Long> endedBy(LogEntry entry) {
         Bytes encoded = entry.payload();
@@ -163,41 +158,42 @@ public sealed interface SessionRequest {
 
     /** The encoded form. */
     default Bytes encode() {
-        if (this instanceof Apply apply) {
-            int header = apply.ticket() == 0 ? HEADER_BYTES : HEADER_BYTES + Long.BYTES;
-            byte[] encoded = new byte[header + apply.command().length()];
-            ByteBuffer target = ByteBuffer.wrap(encoded)
-                    .put(apply.ticket() == 0 ? APPLY : APPLY_PREPARED)
-                    .putLong(apply.session())
-                    .putLong(apply.sequence())
-                    .putLong(apply.answered());
-            if (apply.ticket() != 0) {
-                target.putLong(apply.ticket());
-            }
-            apply.command().copyTo(encoded, header);
-            return Bytes.wrap(encoded);
-        } else if (this instanceof Skip skip) {
-            return skip.ticket() == 0
-                    ? write(SKIP, skip.session(), skip.sequence(), skip.answered())
-                    : write(SKIP, skip.session(), skip.sequence(), skip.answered(), skip.ticket());
-        } else if (this instanceof Open open) {
-            return write(1 + Integer.BYTES, target -> target.put(OPEN).putInt(open.timeoutMillis()));
-        } else if (this instanceof KeepAlive alive) {
-            return alive.keep() == 0 && alive.keepFrom() != RENEWAL
-                    ? write(KEEP_ALIVE, alive.session(), alive.answered())
-                    : write(KEEP_ALIVE, alive.session(), alive.answered(), alive.keepFrom(), alive.keep());
-        } else if (this instanceof Close close) {
-            return write(CLOSE, close.session());
-        } else if (this instanceof Declare declare) {
-            Bytes content = declare.content();
-            return write(1 + content.length(), target -> target.put(DECLARE).put(content.asByteBuffer()));
+        return switch (this) {
+            case Apply apply -> write(apply);
+            case Skip skip ->
+                skip.ticket() == 0
+                        ? write(SKIP, skip.session(), skip.sequence(), skip.answered())
+                        : write(SKIP, skip.session(), skip.sequence(), skip.answered(), skip.ticket());
+            case Open open ->
+                write(1 + Integer.BYTES, target -> target.put(OPEN).putInt(open.timeoutMillis()));
+            case KeepAlive alive ->
+                alive.keep() == 0 && alive.keepFrom() != RENEWAL
+                        ? write(KEEP_ALIVE, alive.session(), alive.answered())
+                        : write(KEEP_ALIVE, alive.session(), alive.answered(), alive.keepFrom(), alive.keep());
+            case Close close -> write(CLOSE, close.session());
+            case Declare(Bytes content) ->
+                write(1 + content.length(), target -> target.put(DECLARE).put(content.asByteBuffer()));
+            case Expire(long term, List<Silent> sessions) ->
+                write(1 + Long.BYTES + Integer.BYTES + sessions.size() * 2 * Long.BYTES, target -> {
+                    target.put(EXPIRE).putLong(term).putInt(sessions.size());
+                    sessions.forEach(each -> target.putLong(each.session()).putLong(each.since()));
+                });
+        };
+    }
+
+    private static Bytes write(Apply apply) {
+        int header = apply.ticket() == 0 ? HEADER_BYTES : HEADER_BYTES + Long.BYTES;
+        byte[] encoded = new byte[header + apply.command().length()];
+        ByteBuffer target = ByteBuffer.wrap(encoded)
+                .put(apply.ticket() == 0 ? APPLY : APPLY_PREPARED)
+                .putLong(apply.session())
+                .putLong(apply.sequence())
+                .putLong(apply.answered());
+        if (apply.ticket() != 0) {
+            target.putLong(apply.ticket());
         }
-        Expire expire = (Expire) this;
-        List<Silent> sessions = expire.sessions();
-        return write(1 + Long.BYTES + Integer.BYTES + sessions.size() * 2 * Long.BYTES, target -> {
-            target.put(EXPIRE).putLong(expire.term()).putInt(sessions.size());
-            sessions.forEach(each -> target.putLong(each.session()).putLong(each.since()));
-        });
+        apply.command().copyTo(encoded, header);
+        return Bytes.wrap(encoded);
     }
 
     private static Bytes write(byte kind, long... fields) {

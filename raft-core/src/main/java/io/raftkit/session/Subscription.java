@@ -46,7 +46,7 @@ public final class Subscription extends RequestFuture<Void> {
         this.dispatcher = dispatcher;
         this.link = dispatcher.link();
         this.subscriber = subscriber;
-        var unused = whenComplete((done, failure) -> dispatcher.remove(this));
+        var _ = whenComplete((done, failure) -> dispatcher.remove(this));
     }
 
     /** Starts the subscription of {@code RaftAccess.follow}, which has a dispatcher of its own and gets all events. */
@@ -60,13 +60,13 @@ public final class Subscription extends RequestFuture<Void> {
         subscription.read();
         // A closed link runs no retry. A read fails there at once, with the reason why the node or client has stopped.
         Runnable stop = () -> {
-            var unused = read.get().exceptionally(failure -> {
+            var _ = read.get().exceptionally(failure -> {
                 subscription.completeExceptionally(Causes.of(failure));
                 return null;
             });
         };
         dispatcher.link().onClose(stop);
-        var unused = subscription.whenComplete((done, failure) -> {
+        var _ = subscription.whenComplete((done, failure) -> {
             dispatcher.link().forget(stop);
             if (failure != null
                     && !(failure instanceof CancellationException || failure instanceof NodeStoppedException)) {
@@ -81,7 +81,7 @@ public final class Subscription extends RequestFuture<Void> {
         if (isDone()) {
             return;
         }
-        var unused = subscriber.read.get().whenComplete(this::answered);
+        var _ = subscriber.read.get().whenComplete(this::answered);
     }
 
     private void answered(Applied answer, @Nullable Throwable failure) {

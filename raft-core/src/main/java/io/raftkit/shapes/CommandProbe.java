@@ -30,7 +30,7 @@ public final class CommandProbe {
         List<Arrival> arrivals = new ArrayList<>();
         CURRENT.set(arrivals);
         try {
-            var unused = machine.check(command);
+            var _ = machine.check(command);
             return List.copyOf(arrivals);
         } catch (RuntimeException e) {
             return List.of();

@@ -74,9 +74,7 @@ public final class CallbackThreads implements Executor {
     }
 
     private void start(Runnable loop) {
-        Thread thread = new Thread(loop, name);
-        thread.setDaemon(true);
-        thread.start();
+        Thread thread = Thread.ofPlatform().name(name).daemon().start(loop);
         started.removeIf(earlier -> !earlier.isAlive());
         started.add(thread);
     }

@@ -48,7 +48,7 @@ public class RequestFuture<T extends @Nullable Object> extends CompletableFuture
     public static <T extends @Nullable Object, U extends @Nullable Object> CompletableFuture<U> map(
             CompletableFuture<T> request, Function<? super T, ? extends U> convert) {
         Mapped<U> mapped = new Mapped<>(request);
-        var unused = request.handle((result, failure) -> mapped.follow(result, failure, convert));
+        var _ = request.handle((result, failure) -> mapped.follow(result, failure, convert));
         return mapped;
     }
 
@@ -120,7 +120,7 @@ public class RequestFuture<T extends @Nullable Object> extends CompletableFuture
 
     @Override
     public CompletableFuture<T> completeOnTimeout(T value, long timeout, TimeUnit unit) {
-        var unused = thenRun(this::release);
+        var _ = thenRun(this::release);
         return super.completeOnTimeout(value, timeout, unit);
     }
 
@@ -172,7 +172,7 @@ public class RequestFuture<T extends @Nullable Object> extends CompletableFuture
 
         @Override
         public CompletableFuture<U> completeOnTimeout(U value, long timeout, TimeUnit unit) {
-            var unused = thenRun(() -> request.completeExceptionally(new CancellationException()));
+            var _ = thenRun(() -> request.completeExceptionally(new CancellationException()));
             return super.completeOnTimeout(value, timeout, unit);
         }
     }

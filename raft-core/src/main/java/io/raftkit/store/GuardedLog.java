@@ -94,7 +94,7 @@ public final class GuardedLog implements RiskSource, Verifiable {
         content.lock();
         try {
             List<LogEntry> found = log.read(index - 1, index, Long.MAX_VALUE);
-            return found.isEmpty() ? null : found.get(0).id();
+            return found.isEmpty() ? null : found.getFirst().id();
         } finally {
             content.unlock();
         }

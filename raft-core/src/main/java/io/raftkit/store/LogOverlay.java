@@ -200,7 +200,7 @@ final class LogOverlay {
                 return rest;
             }
             List<LogEntry> found = isReset ? List.of() : log.read(after, cut, maxBytes);
-            if (rest.isEmpty() || found.isEmpty() || found.get(found.size() - 1).index() < cut) {
+            if (rest.isEmpty() || found.isEmpty() || found.getLast().index() < cut) {
                 return found;
             }
             List<LogEntry> all = new ArrayList<>(found);

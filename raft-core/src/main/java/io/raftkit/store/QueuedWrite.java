@@ -97,7 +97,7 @@ final class QueuedWrite extends CompletableFuture<Void> implements Runnable {
             return null;
         }
         int count = 1;
-        long taken = all.get(0).sizeBytes();
+        long taken = all.getFirst().sizeBytes();
         while (count < maxEntries && taken + all.get(count).sizeBytes() <= maxBytes) {
             taken += all.get(count++).sizeBytes();
         }

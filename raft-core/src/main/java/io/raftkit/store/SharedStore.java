@@ -120,7 +120,7 @@ public final class SharedStore implements RiskSource {
     }
 
     private void createAll(List<Map.Entry<GroupId, Incarnation>> wanted) {
-        change("created", wanted.get(0).getKey(), () -> {
+        change("created", wanted.getFirst().getKey(), () -> {
             Map<GroupId, Incarnation> created = new LinkedHashMap<>();
             for (Map.Entry<GroupId, Incarnation> each : wanted) {
                 GroupId group = each.getKey();
@@ -265,7 +265,7 @@ public final class SharedStore implements RiskSource {
                 markLater();
             }
         } catch (IOException | RuntimeException | Error e) {
-            var unused = fail(e);
+            var _ = fail(e);
         } finally {
             lock.unlock();
         }
@@ -403,7 +403,7 @@ public final class SharedStore implements RiskSource {
                     checkShortage();
                     throw e;
                 }
-                var unused = fail(e);
+                var _ = fail(e);
                 return true;
             }
             checkShortage();

@@ -119,7 +119,7 @@ final class WriteBatch {
      */
     void complete(DeferredCallbacks callbacks, DiskListener listener, long syncNanos) {
         if (applied > 0) {
-            writes.get(0).reportSync(listener, syncNanos);
+            writes.getFirst().reportSync(listener, syncNanos);
         }
         for (int i = 0; i < applied; i++) {
             callbacks.add(writes.get(i));

@@ -51,7 +51,7 @@ public interface Codec<T> {
      * @throws IllegalArgumentException if the bytes do not encode such a value
      */
     default int check(Bytes encoded) {
-        T unused = decode(encoded);
+        var _ = decode(encoded);
         return 0;
     }
 

@@ -133,7 +133,7 @@ final class CommandReader<C> implements RiskSource {
     /** Why {@link Codec#decode} refuses a command; empty if it does not. */
     private Optional<String> objection(Codec<C> reader, Bytes command) {
         try {
-            var unused = strictly(() -> reader.decode(command));
+            var _ = strictly(() -> reader.decode(command));
             return Optional.empty();
         } catch (RuntimeException e) {
             return Optional.of(String.valueOf(e.getMessage()));

@@ -40,7 +40,7 @@ public record Queries<Q, A>(Codec<Q> queries, Codec<A> answers) {
         } catch (IllegalArgumentException refusal) {
             try {
                 return codec.decodeLegacy(encoded);
-            } catch (IllegalArgumentException unused) {
+            } catch (IllegalArgumentException _) {
                 throw refusal;
             }
         }

@@ -57,7 +57,7 @@ final class Sessions {
             try {
                 CompletableFuture<T> answer = send.apply(opened, Duration.ofNanos(link.nanoTime() - since));
                 sent = answer;
-                var unused = answer.handle(
+                var _ = answer.handle(
                         (result, failure) -> failure == null ? complete(result) : super.completeExceptionally(failure));
             } catch (RuntimeException e) {
                 completeExceptionally(e);
@@ -158,7 +158,7 @@ final class Sessions {
         } catch (RuntimeException e) {
             opening = CompletableFuture.failedFuture(e);
         }
-        var unused = opening.whenComplete((opened, failure) -> {
+        var _ = opening.whenComplete((opened, failure) -> {
             if (failure == null) {
                 opened(opened);
             } else {

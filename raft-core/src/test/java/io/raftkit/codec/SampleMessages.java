@@ -51,22 +51,17 @@ final class SampleMessages {
 
     private static List<Message> changes() {
         return List.of(
-                new Message.Join(new Member(N1, "host1:7000", INCARNATION, Suffrage.LEARNER, 0)),
-                new Message.Join(new Member(LONG_NAME, "[::1]:65535", INCARNATION, Suffrage.OBSERVER, 100)),
+                new Message.Join(new Member(N1, "host1:7000", INCARNATION, Suffrage.LEARNER, 0)).expecting(0),
+                new Message.Join(new Member(LONG_NAME, "[::1]:65535", INCARNATION, Suffrage.OBSERVER, 100))
+                        .expecting(0),
                 new Message.Join(
                         new Member(N1, "host1:7000", INCARNATION),
                         Levels.NONE,
                         Bytes.utf8("proof"),
                         "why not",
                         false,
-                        Message.Join.ANY),
-                new Message.Join(
-                        new Member(N1, "host1:7000", INCARNATION),
-                        new Levels(1, 7),
-                        Bytes.EMPTY,
-                        "",
-                        true,
-                        Message.Join.ANY),
+                        0),
+                new Message.Join(new Member(N1, "host1:7000", INCARNATION), new Levels(1, 7), Bytes.EMPTY, "", true, 0),
                 new Message.Removed(0),
                 new Message.Removed(MAX),
                 new Message.RequestChecksums(257, MAX, null),
@@ -190,7 +185,7 @@ final class SampleMessages {
                 new Message.AppendEntriesResponse(
                         3, 2, true, new LogId(3, 9), 8, INCARNATION, "", Levels.NONE, true, 0),
                 new Message.Introduce(INCARNATION, ClusterId.NONE, 1, -1, List.of(), new Levels(2, 7)),
-                new Message.Join(new Member(N1, "host1:7000", INCARNATION)).expecting(Message.Join.ASKS),
+                new Message.Join(new Member(N1, "host1:7000", INCARNATION)),
                 new Message.Join(new Member(N1, "host1:7000", INCARNATION)).expecting(7));
     }
 }

@@ -53,7 +53,7 @@ class AdmissionTest {
 
     @Test
     void anApplicantAsksAllConfiguredMembersRepeatedly() {
-        Message join = new Message.Join(member("n1").with(Suffrage.OBSERVER)).expecting(Message.Join.ASKS);
+        Message join = new Message.Join(member("n1").with(Suffrage.OBSERVER));
         TestCore applicant = applicant(Suffrage.OBSERVER);
         assertThat(applicant.recovery()).containsExactly(send(N2, join), send(N3, join));
         assertThat(applicant.millisUntilDeadline()).isEqualTo(100);
@@ -112,8 +112,7 @@ class AdmissionTest {
         assertThat(applicant.receives(N2, welcome(THREE, 1)))
                 .containsExactly(new Effect.IdentityLost(incarnation("n1")));
         Message.Join join = new Message.Join(member("n1").with(incarnation("wiped")));
-        assertThat(applicant.timesOut())
-                .contains(send(N2, join.expecting(1)), send(N3, join.expecting(Message.Join.ASKS)));
+        assertThat(applicant.timesOut()).contains(send(N2, join.expecting(1)), send(N3, join));
     }
 
     // A server that was added

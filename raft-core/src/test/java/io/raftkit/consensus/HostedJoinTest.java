@@ -6,7 +6,6 @@ import static io.raftkit.consensus.Given.member;
 import static io.raftkit.consensus.Given.messages;
 import static io.raftkit.consensus.TestCore.N1;
 import static io.raftkit.consensus.TestCore.N2;
-import static io.raftkit.consensus.TestCore.N4;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.model.Bytes;
@@ -29,19 +28,19 @@ class HostedJoinTest {
     @Test
     void aRemovedReplicaIsRefusedButANewOneOfItsHostJoins() {
         TestCore leader = TestCore.of(3).hosted(BEATS).start().leads();
-        leader.receives(N4, new Message.Join(APPLICANT));
+        leader.isAskedToAdd(APPLICANT);
         leader.commitsWith(N2);
         leader.changesTo(THREE);
         leader.commitsWith(N2);
 
-        assertThat(messages(leader.receives(N4, new Message.Join(APPLICANT))))
+        assertThat(messages(leader.isAskedToAdd(APPLICANT)))
                 .singleElement()
                 .asString()
                 .contains("this replica was removed");
         assertThat(leader.status().configuration()).isEqualTo(THREE);
 
         Member another = APPLICANT.with(incarnation("another"));
-        leader.receives(N4, new Message.Join(another));
+        leader.isAskedToAdd(another);
         assertThat(leader.status().configuration()).isEqualTo(THREE.with(another));
     }
 
@@ -56,7 +55,7 @@ class HostedJoinTest {
                 .start()
                 .leads();
 
-        leader.receives(N4, new Message.Join(APPLICANT));
+        leader.isAskedToAdd(APPLICANT);
 
         assertThat(leader.status().configuration()).isEqualTo(THREE);
     }

@@ -14,6 +14,7 @@ import static io.raftkit.consensus.TestCore.N4;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.model.Configuration;
+import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.ServerRole;
 import io.raftkit.model.Suffrage;
@@ -183,8 +184,8 @@ class MembershipTest {
 
     @Test
     void anInvalidServerCannotJoin() {
-        Message.Join join = new Message.Join(member("n4").with(Given.incarnation("n2")));
-        assertThat(only(Effect.Suspicious.class, leader.receives(N4, join))).hasSize(1);
+        Member invalid = member("n4").with(Given.incarnation("n2"));
+        assertThat(only(Effect.Suspicious.class, leader.isAskedToAdd(invalid))).hasSize(1);
         assertThat(lastIndex()).isEqualTo(2);
     }
 

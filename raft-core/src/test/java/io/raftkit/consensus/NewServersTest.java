@@ -214,7 +214,7 @@ class NewServersTest {
     @Test
     void aServerThatAsksToJoinBecomesALearner() {
         Member applicant = member("n4").with(Suffrage.LEARNER);
-        List<Effect> effects = leader.receives(N4, new Message.Join(applicant));
+        List<Effect> effects = leader.isAskedToAdd(applicant);
         assertThat(inForce()).isEqualTo(THREE.with(applicant));
         assertThat(Given.messages(effects)).as("not committed yet").isEmpty();
         assertThat(leader.commitsWith(N2)).contains(send(N4, new Message.IntroduceResponse(THREE.with(applicant), 3)));
@@ -223,7 +223,7 @@ class NewServersTest {
     /** A removed server answers a configuration that lacks it with another request, so the two would never stop. */
     @Test
     void aRepeatedJoinGetsNoAnswerBeforeTheCommit() {
-        Message.Join join = new Message.Join(member("n4").with(Suffrage.LEARNER));
+        Message.Join join = new Message.Join(member("n4").with(Suffrage.LEARNER)).expecting(1);
         leader.receives(N4, join);
         assertThat(Given.messages(leader.receives(N4, join))).isEmpty();
 
@@ -234,21 +234,21 @@ class NewServersTest {
 
     @Test
     void aNewServerJoinsWithoutAVote() {
-        leader.receives(N4, new Message.Join(member("n4")));
+        leader.isAskedToAdd(member("n4"));
         assertThat(inForce().member(N4)).contains(member("n4").with(Suffrage.LEARNER));
     }
 
     @Test
     void aServerThatAsksToJoinDuringAChangeMustAskAgain() {
         leader.changesTo(THREE.without(N3));
-        assertThat(leader.receives(N4, new Message.Join(member("n4")))).isEmpty();
+        assertThat(leader.isAskedToAdd(member("n4"))).isEmpty();
         assertThat(inForce().member(N4)).isEmpty();
     }
 
     @Test
     void aFollowerForwardsRequestsToJoinToTheLeader() {
         TestCore follower = TestCore.of(3).start();
-        Message.Join join = new Message.Join(member("n4"));
+        Message.Join join = new Message.Join(member("n4")).expecting(1);
         assertThat(follower.receives(N4, join)).as("it knows none").isEmpty();
         follower.receives(N2, Given.heartbeat(1, "1@1", 0));
         assertThat(follower.receives(N4, join)).containsExactly(send(N2, join));

@@ -9,7 +9,6 @@ import static io.raftkit.consensus.TestCore.N1;
 import static io.raftkit.consensus.TestCore.N2;
 import static io.raftkit.consensus.TestCore.N3;
 import static io.raftkit.consensus.TestCore.N4;
-import static io.raftkit.consensus.TestCore.N5;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.model.Bytes;
@@ -49,7 +48,7 @@ class ReadmissionTest {
     void aLearnerThatIsAdmittedAgainCatchesUpAgain() {
         changes(inForce().with(member("n4").with(Suffrage.LEARNER)));
         commits();
-        leader.receives(N5, new Message.Join(member("n5").with(Suffrage.OBSERVER)));
+        leader.isAskedToAdd(member("n5").with(Suffrage.OBSERVER));
         leader.acknowledgesEverything(N4);
         Member again = member("n4").with(Suffrage.LEARNER).with(incarnation("other"));
 
@@ -84,7 +83,7 @@ class ReadmissionTest {
             Bytes.EMPTY,
             "",
             true,
-            Message.Join.ANY);
+            Message.Join.ASKS);
 
     /** Lets time pass in which n2 answers all heartbeats, and another incarnation of n3 asks twice a second. */
     private void isAskedFor(int seconds) {

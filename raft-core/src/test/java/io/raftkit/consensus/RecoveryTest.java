@@ -125,7 +125,7 @@ class RecoveryTest {
         server.timesOut();
         server.persistsEverything(); // the term, in which it leads alone
         server.persistsEverything(); // its first entry
-        server.receives(N2, new Message.Join(Given.member("n2")));
+        server.isAskedToAdd(Given.member("n2"));
         long last = server.status().lastIndex();
         assertThat(server.receives(N2, Given.refused(3, "0@0", last))).containsExactly(new Effect.SendSnapshot(N2, 3));
     }

@@ -14,6 +14,7 @@ import io.raftkit.model.Incarnation;
 import io.raftkit.model.Levels;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
+import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Proposal;
@@ -309,6 +310,11 @@ final class TestCore {
     /** Requests these members, based on the configuration in force. */
     List<Effect> changesTo(Configuration target) {
         return steps(new Input.ChangeMembership(Given.CHANGE, target, status().configurationIndex()));
+    }
+
+    /** Receives the request of this server to be added to the configuration in force. */
+    List<Effect> isAskedToAdd(Member applicant) {
+        return receives(applicant.id(), new Message.Join(applicant).expecting(status().configurationIndex()));
     }
 
     /** Times out and receives pre-votes from all others: requests votes as soon as its term is durable. */

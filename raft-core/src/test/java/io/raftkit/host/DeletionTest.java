@@ -91,7 +91,7 @@ class DeletionTest {
         change(now -> now.with(deletion.former()));
         lead("n1");
         tap("n1").lose(message -> true);
-        var unused = hosts.node("n1", "a").administration().changeMembers(now -> now.without(N1));
+        var _ = hosts.node("n1", "a").administration().changeMembers(now -> now.without(N1));
         hosts.await("n1 to remove itself", () -> !status("n1").configuration().concerns(N1));
         assertThat(isCommittedVoter(status("n2"), N1)).isTrue();
 
@@ -134,7 +134,7 @@ class DeletionTest {
         List<String> members = List.of("n1", "n2", "n3");
         members.forEach(id -> tap(id).loseTo(N4, message -> isPlacing("report", message)));
         tap("n2").limit(N4, status("n2").lastIndex());
-        var unused = hosts.host("n1").move(A, VirtualHosts.endpoint("n4"));
+        var _ = hosts.host("n1").move(A, VirtualHosts.endpoint("n4"));
         hosts.await("the target's entry", () -> status("n2").configuration().concerns(N4));
         hosts.loop.pass(Duration.ofSeconds(1));
         kill("n1");
@@ -169,10 +169,10 @@ class DeletionTest {
         RaftNode deposed = hosts.node("n1", "a");
         tap("n1").lose(message -> true);
         for (int i = 0; i < 20; i++) { // its configuration gets a higher index than its removal
-            var unused = deposed.propose(Bytes.EMPTY);
+            var _ = deposed.propose(Bytes.EMPTY);
         }
         hosts.loop.pass(VirtualCluster.HEARTBEAT);
-        var unused = deposed.administration().changeMembers(now -> now.withLeaseMillis(1));
+        var _ = deposed.administration().changeMembers(now -> now.withLeaseMillis(1));
         OTHERS.forEach(id -> tap(id).loseTo(N1, Message.AppendEntries.class::isInstance));
         hosts.await(
                 "another leader", () -> status("n2").isLeader() || status("n3").isLeader());

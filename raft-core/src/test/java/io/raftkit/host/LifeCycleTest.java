@@ -134,7 +134,7 @@ class LifeCycleTest {
                 .start();
         hosts.create("b", "n1");
 
-        var unused = hosts.awaitLeader("a").propose(Bytes.utf8("x"));
+        var _ = hosts.awaitLeader("a").propose(Bytes.utf8("x"));
         hosts.await("the failure", () -> failing.failure().isPresent());
         hosts.write("b", "y");
 

@@ -299,7 +299,7 @@ class MoveTest {
         NodeId target = NodeId.of("n3");
         Step repair = new Step.Move(A, configuration().clusterId(), target, endpoint("n3"));
         hosts.host("n3").remove(A);
-        var unused = LocalHost.of(hosts.host("n2")).run(repair);
+        var _ = LocalHost.of(hosts.host("n2")).run(repair);
         while (configuration().isVoter(target)) {
             hosts.runTasks(1);
         }
@@ -355,7 +355,7 @@ class MoveTest {
         long added = hosts.node("n1", "a").status().lastIndex();
         source.limit(target, added);
         for (int i = 0; i < 80; i++) {
-            var unused = hosts.node("n1", "a").propose(Bytes.utf8("y"));
+            var _ = hosts.node("n1", "a").propose(Bytes.utf8("y"));
         }
 
         for (int second = 1; second <= 100 && !move.isDone(); second++) {

@@ -144,7 +144,7 @@ class PlacementTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void emptyReplicaOfAnAbandonedMoveIsDeleted(boolean byStep) {
-        var unused = hosts.host("n1").move(A, endpoint("n4"));
+        var _ = hosts.host("n1").move(A, endpoint("n4"));
         while (!hosts.host("n4").isStored(A)) {
             hosts.runTasks(1);
         }
@@ -163,7 +163,7 @@ class PlacementTest {
     @Test
     void targetWaitsForALateOrderAndDeletesTheReplicaOfAnAbandonedMove() {
         tap("n1").loseTo(N4, HostMessage.Placing.class::isInstance);
-        var unused = hosts.host("n1").move(A, endpoint("n4"));
+        var _ = hosts.host("n1").move(A, endpoint("n4"));
         hosts.loop.pass(VirtualCluster.ELECTION_TIMEOUT.dividedBy(2));
         assertThat(hosts.host("n4").stored()).isEmpty();
 
@@ -274,7 +274,7 @@ class PlacementTest {
         hosts.host("n4").group(A).join(endpoint("n5")).start();
         ClusterId earlier = isOfEarlierCluster ? new ClusterId(new UUID(1, 2)) : cluster;
         Step outdated = new Step.Discard(A, earlier, incarnation("n4"), endpoints("n5"));
-        var unused = LocalHost.of(hosts.host("n4")).run(outdated);
+        var _ = LocalHost.of(hosts.host("n4")).run(outdated);
 
         run("n4", discard("n4", "n2"));
 
@@ -305,10 +305,10 @@ class PlacementTest {
         RaftNode deposed = hosts.node("n1", "a");
         tap("n1").lose(message -> true);
         for (int i = 0; i < 20; i++) { // its configuration gets a higher index than its removal
-            var unused = deposed.propose(Bytes.EMPTY);
+            var _ = deposed.propose(Bytes.EMPTY);
         }
         hosts.loop.pass(VirtualCluster.HEARTBEAT);
-        var unused = deposed.administration().changeMembers(now -> now.withLeaseMillis(1));
+        var _ = deposed.administration().changeMembers(now -> now.withLeaseMillis(1));
         List.of("n2", "n3", "n4").forEach(id -> tap(id).loseTo(N1, Message.AppendEntries.class::isInstance));
         run("n3", new Step.Move(A, cluster, N1, endpoint("n4")));
         assertThat(deposed.status().configurationIndex())
@@ -474,7 +474,7 @@ class PlacementTest {
     }
 
     private void moveUntilObserver() {
-        var unused = hosts.host("n1").move(A, endpoint("n4"));
+        var _ = hosts.host("n1").move(A, endpoint("n4"));
         hosts.await(
                 "an observer",
                 () -> hosts.node("n3", "a").status().configuration().concerns(N4));

@@ -131,13 +131,13 @@ class BusyStateMachineTest {
 
     @Test
     void aHungCommandCausesAHandover() {
-        var unused = leader.propose(taking(2000));
+        var _ = leader.propose(taking(2000));
         assertThat(elections()).isOne();
     }
 
     @Test
     void aHungCallbackOfASlowQueryCausesAHandover() {
-        var unused = leader.query(taking(3000)).thenRun(() -> cluster.pass(Duration.ofSeconds(2)));
+        var _ = leader.query(taking(3000)).thenRun(() -> cluster.pass(Duration.ofSeconds(2)));
         assertThat(elections()).isOne();
     }
 
@@ -160,7 +160,7 @@ class BusyStateMachineTest {
         CancellationScope caller = new CancellationScope();
         List<CompletableFuture<Bytes>> cancelled = burst(20, 100);
         List<CompletableFuture<Bytes>> left = caller.call(() -> burst(20, 100));
-        var unused = cancelled.get(2).thenRun(() -> {
+        var _ = cancelled.get(2).thenRun(() -> {
             cancelled.forEach(each -> each.cancel(false));
             caller.leave();
         });
@@ -231,15 +231,14 @@ class BusyStateMachineTest {
         if (sent.size() < ROWS) {
             CompletableFuture<?> room =
                     sent.size() < window ? CompletableFuture.completedFuture(true) : sent.get(sent.size() - window);
-            var unused =
-                    room.whenComplete((result, failure) -> after(millis, () -> importRows(send, window, millis, sent)));
+            var _ = room.whenComplete((result, failure) -> after(millis, () -> importRows(send, window, millis, sent)));
         }
     }
 
     @ParameterizedTest
     @CsvSource({"0, 600", "6000, 512"})
     void aBurstOfOpeningsPassesUnlessItWaitsForLong(int millis, int opened) {
-        var unused = leader.query(taking(millis), Consistency.LOCAL);
+        var _ = leader.query(taking(millis), Consistency.LOCAL);
         List<CompletableFuture<Session>> openings =
                 Stream.generate(() -> Session.open(leader)).limit(600).toList();
         cluster.await(() -> openings.stream().allMatch(CompletableFuture::isDone));
@@ -262,7 +261,7 @@ class BusyStateMachineTest {
 
     @Test
     void slowQueriesBehindQuickOnesAreTimedOneByOne() {
-        var unused = burst(2, 0);
+        var _ = burst(2, 0);
         List<CompletableFuture<Bytes>> slow = burst(2, 7000);
 
         assertThat(elections()).isZero();
@@ -271,7 +270,7 @@ class BusyStateMachineTest {
 
     @Test
     void aFewSlowQueriesCauseNoRefusalOfTheQuickOnesBehindThem() {
-        var unused = burst(6, 300);
+        var _ = burst(6, 300);
         var quick = burst(200, 0);
 
         assertThat(elections()).isZero();
@@ -283,7 +282,7 @@ class BusyStateMachineTest {
     void aSlowStartCausesNoRefusalAndKeepsTheOrder(String kind, String id) {
         var send = sender(kind, id);
         List<Integer> applied = new ArrayList<>();
-        var unused = every(5, 2000, at -> send.apply(taking(at < 70 ? 100 : 0)).thenRun(() -> applied.add(at)));
+        var _ = every(5, 2000, at -> send.apply(taking(at < 70 ? 100 : 0)).thenRun(() -> applied.add(at)));
 
         assertThat(elections()).isZero();
         assertThat(applied).hasSize(400).isSorted();
@@ -300,7 +299,7 @@ class BusyStateMachineTest {
                     .forEach(alone::get);
             alone.stop("n1");
             CompletableFuture<CompletableFuture<Bytes>> early = new CompletableFuture<>();
-            var unused = lone.startAlone(new Echo() {
+            var _ = lone.startAlone(new Echo() {
                 @Override
                 public Bytes apply(ApplyContext context, Bytes command) {
                     if (context.index() == 120) {
@@ -320,7 +319,7 @@ class BusyStateMachineTest {
     void anOverloadOfCommandsLeavesSessionsSure(int step) {
         var sessions = every(500, 3500, at -> Session.open(cluster.node("n2"), Duration.ofSeconds(10)));
         cluster.pass(Duration.ofSeconds(4));
-        var unused = every(step, 20_000, at -> leader.propose(taking(50)));
+        var _ = every(step, 20_000, at -> leader.propose(taking(50)));
         var areSure = every(
                 100,
                 25_000,
@@ -360,7 +359,7 @@ class BusyStateMachineTest {
 
     @Test
     void timersPassAnOverload() {
-        var unused = every(5, 20_000, at -> leader.propose(taking(50)));
+        var _ = every(5, 20_000, at -> leader.propose(taking(50)));
         List<Long> lastIndexes = new ArrayList<>();
         after(2_500, () -> {
             hasTimer = true;
@@ -376,7 +375,7 @@ class BusyStateMachineTest {
     /** A client neither repeats a query that was refused for an overload, nor leaves the server for it. */
     @Test
     void aStateMachineThatHangsInAnOverloadDoesNotCountAsBusyForGood() {
-        var unused = List.of(burst(30, 100), burst(1, 25_000), burst(200, 100));
+        var _ = List.of(burst(30, 100), burst(1, 25_000), burst(200, 100));
         List<CompletableFuture<Bytes>> late = new ArrayList<>();
         after(15_000, () -> late.addAll(burst(3, 0)));
 

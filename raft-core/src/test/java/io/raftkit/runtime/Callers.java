@@ -58,7 +58,7 @@ final class Callers {
     private void repeat(int caller, long end, IntFunction<CompletableFuture<?>> request) {
         CompletableFuture<?> answer = request.apply(caller);
         record(answer);
-        var unused = answer.thenRun(() -> {
+        var _ = answer.thenRun(() -> {
             if (loop.nanoTime() < end) {
                 loop.execute(() -> repeat(caller, end, request));
             }
@@ -67,7 +67,7 @@ final class Callers {
 
     void record(CompletableFuture<?> answer) {
         long begun = loop.nanoTime();
-        var unused = answer.whenComplete((result, failure) -> {
+        var _ = answer.whenComplete((result, failure) -> {
             if (failure == null) {
                 successes++;
                 millis.add((loop.nanoTime() - begun) / 1_000_000);

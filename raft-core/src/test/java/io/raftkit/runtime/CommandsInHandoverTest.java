@@ -64,7 +64,7 @@ class CommandsInHandoverTest {
 
     private void beginHandover(Class<? extends Message> stallsAt) {
         delayedType = stallsAt;
-        var unused = cluster.node("a").administration().transferLeadership(NodeId.of("b"));
+        var _ = cluster.node("a").administration().transferLeadership(NodeId.of("b"));
         cluster.await(() -> !delayed.isEmpty());
         cluster.loop.run();
     }

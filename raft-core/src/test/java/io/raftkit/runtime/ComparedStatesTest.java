@@ -137,7 +137,7 @@ class ComparedStatesTest {
         Set<String> reporting = new TreeSet<>();
         for (int step = 0; step < seconds * 20; step++) {
             for (int i = step == 0 ? -1 : 0; i < commandsPerStep; i++) {
-                var unused = cluster.node("n2").propose(Bytes.utf8("add"));
+                var _ = cluster.node("n2").propose(Bytes.utf8("add"));
             }
             cluster.pass(STEP);
             millis += STEP.toMillis();

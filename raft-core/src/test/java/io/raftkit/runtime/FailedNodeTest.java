@@ -83,7 +83,7 @@ class FailedNodeTest {
     void theLastOneSaysThatTheOthersAreNotConnected() {
         String last = cluster.follower("n1", "n2", "n3");
         others(last).forEach(node -> failing.add(node.id().value()));
-        var unused = cluster.leader().propose(Bytes.utf8("a"));
+        var _ = cluster.leader().propose(Bytes.utf8("a"));
         cluster.await(() -> others(last).allMatch(node -> node.failure().isPresent()));
         cluster.pass(VirtualCluster.ELECTION_TIMEOUT.multipliedBy(3));
         List<String> gone = others(last).map(node -> node.id().value()).toList();

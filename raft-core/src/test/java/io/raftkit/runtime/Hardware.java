@@ -47,7 +47,7 @@ final class Hardware {
 
         @Override
         public CompletionStage<Void> write(LogWrite write) {
-            var unused = super.write(write);
+            var _ = super.write(write);
             CompletableFuture<Void> done = new CompletableFuture<>();
             queued.add(done);
             queuedNanos += LogEntry.sizeBytes(write.entries()) * nanosPerByte

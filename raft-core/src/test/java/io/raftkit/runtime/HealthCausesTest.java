@@ -205,7 +205,7 @@ class HealthCausesTest {
         start();
         RaftNode leader = cluster.leader();
         IDS.stream().filter(id -> !id.equals(cluster.leaderId())).forEach(id -> broken.add(id + "-disk"));
-        var unused = leader.propose(Bytes.utf8("x"));
+        var _ = leader.propose(Bytes.utf8("x"));
         cluster.pass(NOTICED_WITHIN);
 
         assertHealth(leader, Cause.NO_QUORUM, true, "no majority stores them");

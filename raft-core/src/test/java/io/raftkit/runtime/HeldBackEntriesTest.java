@@ -55,7 +55,7 @@ class HeldBackEntriesTest {
 
     private void write(int commands) {
         for (int i = 0; i < commands; i++) {
-            var unused = cluster.leader().propose(Bytes.utf8("x".repeat(100)));
+            var _ = cluster.leader().propose(Bytes.utf8("x".repeat(100)));
         }
         cluster.pass(ofMillis(10));
     }

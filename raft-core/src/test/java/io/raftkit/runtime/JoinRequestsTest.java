@@ -141,8 +141,8 @@ class JoinRequestsTest {
 
         refuse(
                 member,
-                new Message.Join(request.applicant(), new Levels(1, 0), Bytes.EMPTY, "", false, Message.Join.ANY));
-        refuse(member, new Message.Join(onOtherDisk, request.levels(), Bytes.EMPTY, "", false, Message.Join.ANY));
+                new Message.Join(request.applicant(), new Levels(1, 0), Bytes.EMPTY, "", false, Message.Join.ASKS));
+        refuse(member, new Message.Join(onOtherDisk, request.levels(), Bytes.EMPTY, "", false, Message.Join.ASKS));
         assertThat(joining.health().reason()).contains("has not been added yet");
 
         refuse(member, request);

@@ -103,7 +103,7 @@ class LoopOfTransportTest {
                 reports.add(what);
             }
         });
-        var unused = node.propose(Bytes.EMPTY);
+        var _ = node.propose(Bytes.EMPTY);
         cluster.await(() -> node.failure().isPresent());
         cluster.pass(VirtualCluster.ELECTION_TIMEOUT.multipliedBy(3));
         assertThat(reports).isEmpty();

@@ -60,7 +60,7 @@ class LostEntriesTest {
         long before = former.status().lastIndex();
         mute.add(cluster.leaderId());
         for (int beats = 0; beats < 30; beats++) {
-            var unused = cluster.node("n3").propose(Bytes.utf8("x"));
+            var _ = cluster.node("n3").propose(Bytes.utf8("x"));
             cluster.pass(HEARTBEAT);
             assertThat(former.status().lastIndex()).isGreaterThan(before);
         }

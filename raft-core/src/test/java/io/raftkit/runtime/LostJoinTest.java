@@ -66,7 +66,7 @@ class LostJoinTest {
         RaftNode leader = cluster.leader();
         FIRST.stream().map(NodeId::of).filter(id -> !id.equals(leader.id())).forEach(cluster.network::disconnect);
         for (int i = 0; i < entriesBefore; i++) {
-            var unused = leader.propose(Bytes.utf8("x"));
+            var _ = leader.propose(Bytes.utf8("x"));
         }
         cluster.pass(ofMillis(10));
         join("n4");

@@ -43,7 +43,7 @@ class OrderOfStoppingTest {
         List<Integer> completed = new ArrayList<>();
         for (int i = 0; i < FUTURES; i++) {
             int number = i;
-            var unused = futures.get().whenComplete((result, failure) -> completed.add(number));
+            var _ = futures.get().whenComplete((result, failure) -> completed.add(number));
         }
         assertThat(completed).isEmpty();
 

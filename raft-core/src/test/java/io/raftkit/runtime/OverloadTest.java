@@ -12,10 +12,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeGauges;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
-import io.raftkit.session.SessionRequest;
-import io.raftkit.session.SessionResponse;
 import io.raftkit.spi.NodeObserver;
-import io.raftkit.spi.SessionLink;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -384,24 +381,6 @@ class OverloadTest {
         assertThat(applied).isEqualTo(421);
     }
 
-    /** A client of 0.9.0 sends no renewals, and its keep-alives wait behind its commands. */
-    @ParameterizedTest
-    @ValueSource(ints = {0, 1})
-    void orderedKeepAlivesBehindAWaitingCommandKeepTheirSessionOpen(int leaderOrFollower) {
-        startWithSlow("link");
-        RaftNode node = nodes.get(leaderOrFollower);
-        SessionLink link = node.sessions();
-        long session = cluster.get(link.applyRequest(new SessionRequest.Open(2_000).encode()))
-                .index();
-        IntStream.range(0, 300).forEach(i -> callers.record(node.propose(COMMAND)));
-
-        var answer = link.applyRequest(new SessionRequest.Apply(session, 1, 0, COMMAND).encode());
-        callers.offer(2, 8, any -> link.applyRequest(new SessionRequest.KeepAlive(session, 0).encode()));
-
-        assertThat(SessionResponse.decode(cluster.get(answer).result()).status())
-                .isEqualTo(SessionResponse.Status.DONE);
-    }
-
     @Test
     void closingASessionDoesNotPassItsQueuedCommands() {
         startWithSlow("link");
@@ -462,8 +441,7 @@ class OverloadTest {
         Session session = open(1, nodes.get(1)).get(0);
         callers.offer(1000, 1, any -> session.propose(SMALL));
 
-        var unused =
-                nodes.get(0).administration().transferLeadership(nodes.get(2).id());
+        var _ = nodes.get(0).administration().transferLeadership(nodes.get(2).id());
         callers.offer(1000, 2, any -> session.propose(SMALL));
         long before = nodes.get(2).status().lastIndex();
         double served = callers.offer(1000, 1, any -> session.propose(SMALL));

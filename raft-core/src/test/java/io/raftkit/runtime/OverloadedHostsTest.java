@@ -43,7 +43,7 @@ class OverloadedHostsTest {
                 .mapToObj(group -> hosts.node("n1", "g" + group))
                 .toList();
         for (RaftNode node : leaders) {
-            var unused = node.administration()
+            var _ = node.administration()
                     .changeMembers(
                             all -> all.with(all.member(node.id()).orElseThrow().withPriority(1)));
         }

@@ -181,7 +181,7 @@ class ReadinessTest {
         cluster.stop("n3");
         RaftNode node = start("n3", new SlowApply()::addTo);
         for (int i = 0; i < 1000; i++) {
-            var unused = cluster.leader().propose(COMMAND);
+            var _ = cluster.leader().propose(COMMAND);
             cluster.pass(TIME_OF_A_COMMAND);
             if (i > 180) { // 100 commands to replay, a batch of 64 that delays the probe, and a heartbeat
                 assertThat(node.status().lastApplied()).isLessThan(node.status().commitIndex());

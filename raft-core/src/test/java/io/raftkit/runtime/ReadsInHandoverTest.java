@@ -63,7 +63,7 @@ class ReadsInHandoverTest {
 
     private void beginHandover(BiPredicate<NodeId, Message> delays) {
         isDelayed = delays;
-        var unused = cluster.node("a").administration().transferLeadership(NodeId.of("b"));
+        var _ = cluster.node("a").administration().transferLeadership(NodeId.of("b"));
         cluster.await(() -> !cluster.node("a").status().isLeader());
     }
 

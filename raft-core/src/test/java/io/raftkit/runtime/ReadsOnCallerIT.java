@@ -169,7 +169,7 @@ class ReadsOnCallerIT {
     }
 
     private static void chain(RaftNode node, int left, CompletableFuture<Bytes> last) {
-        var unused = node.query(Bytes.EMPTY, LOCAL)
+        var _ = node.query(Bytes.EMPTY, LOCAL)
                 .thenAccept(answer -> {
                     if (left == 0) {
                         last.complete(answer);

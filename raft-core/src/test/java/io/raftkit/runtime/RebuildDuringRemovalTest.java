@@ -41,7 +41,7 @@ class RebuildDuringRemovalTest {
     @Test
     void serverWhoseRemovalIsNotCommittedIsASource() {
         RaftNode a = cluster.node("a");
-        var unused = removeC();
+        var _ = removeC();
         cluster.stop("b");
         cluster.await(() -> !a.status().configuration().concerns(C));
         assertThat(a.status().commitIndex()).isLessThan(a.status().configurationIndex());

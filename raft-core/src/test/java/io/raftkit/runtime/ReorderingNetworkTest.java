@@ -84,7 +84,7 @@ class ReorderingNetworkTest {
         cluster.awaitLeaderOtherThan("n3");
         cluster.network.disconnect(NodeId.of("n3"));
         for (int i = 0; i < entries; i++) {
-            var unused = cluster.leader().propose(Bytes.utf8("x".repeat(100)));
+            var _ = cluster.leader().propose(Bytes.utf8("x".repeat(100)));
         }
         cluster.pass(ofSeconds(3));
     }
@@ -137,7 +137,7 @@ class ReorderingNetworkTest {
         catchUp(0);
         cluster.network.disconnect(NodeId.of("n3"));
         cluster.get(cluster.leader().propose(Bytes.utf8("lost")));
-        var unused = cluster.leader().propose(Bytes.utf8("early"));
+        var _ = cluster.leader().propose(Bytes.utf8("early"));
 
         assertThat(catchUp(0)).isLessThan(VirtualCluster.HEARTBEAT.plusMillis(50));
     }

@@ -212,7 +212,7 @@ class ReturningFollowerTest {
         IDS.forEach(this::restart);
         lead();
         for (int i = 0; i < 12_000; i++) {
-            var unused = node("n1").propose(Bytes.EMPTY);
+            var _ = node("n1").propose(Bytes.EMPTY);
         }
         loop.pass(Duration.ofSeconds(70));
 
@@ -298,7 +298,7 @@ class ReturningFollowerTest {
 
     private void proposeSteadily() {
         for (int i = 0; i < loadPercent / 5; i++) {
-            var unused = node("n1").propose(Bytes.EMPTY);
+            var _ = node("n1").propose(Bytes.EMPTY);
         }
         loop.schedule(20 * COMMAND_NANOS, this::proposeSteadily);
     }

@@ -92,7 +92,7 @@ class RoundTripTest {
     void concurrentWritesShareOneRoundTrip() {
         RaftNode leader = cluster.leader();
         for (int client = 0; client < 4096; client++) {
-            var unused = write(leader).thenCompose(done -> write(leader));
+            var _ = write(leader).thenCompose(done -> write(leader));
         }
         assertOneRoundTripEach(2 * 4096);
     }
@@ -102,7 +102,7 @@ class RoundTripTest {
     void steadyStreamOfWritesIsSentAtOnce() {
         RaftNode leader = cluster.leader();
         for (int i = 0; i < 2000; i++) {
-            var unused = write(leader);
+            var _ = write(leader);
             cluster.pass(Duration.ofNanos(20_000));
         }
         assertOneRoundTripEach(2000);

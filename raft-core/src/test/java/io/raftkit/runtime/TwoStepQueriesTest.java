@@ -126,7 +126,7 @@ class TwoStepQueriesTest {
         RaftNode node = busy.startAlone(TEXT.stateMachine(new Reporting()));
         List<WeakReference<Bytes>> results = new ArrayList<>();
         for (Bytes query : List.of(Bytes.EMPTY, REPORT)) {
-            var unused = node.query(query).thenAccept(result -> results.add(new WeakReference<>(result)));
+            var _ = node.query(query).thenAccept(result -> results.add(new WeakReference<>(result)));
         }
         CompletableFuture<Bytes> ofSameBatch = node.query(REPORT);
         cluster.await(() -> results.size() == 2 && ofSameBatch.isDone());

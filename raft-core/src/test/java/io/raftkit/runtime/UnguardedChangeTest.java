@@ -91,7 +91,7 @@ class UnguardedChangeTest {
 
     private void sell(int seats) {
         for (int i = 0; i < seats; i++) {
-            var unused = cluster.leader().propose(PROTOCOL.command("seat"));
+            var _ = cluster.leader().propose(PROTOCOL.command("seat"));
             cluster.pass(Duration.ofMillis(100));
         }
     }

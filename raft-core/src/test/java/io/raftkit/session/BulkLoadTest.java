@@ -46,7 +46,7 @@ class BulkLoadTest {
         for (int step = 0; step < 100 * seconds; step++) {
             for (ClientSession session : sessions) {
                 while (session.hasRoomToLoad(ROW)) {
-                    var unused = session.proposeWhenRoom(ROW);
+                    var _ = session.proposeWhenRoom(ROW);
                 }
             }
             loop.pass(Duration.ofMillis(10));
@@ -104,7 +104,7 @@ class BulkLoadTest {
     void plainProposalsAreAllSentAtOnce() {
         ClientSession session = open(2);
         for (int i = 0; i < 10_000; i++) {
-            var unused = session.propose(ROW, 0);
+            var _ = session.propose(ROW, 0);
         }
 
         assertThat(sent).isEqualTo(10_000);

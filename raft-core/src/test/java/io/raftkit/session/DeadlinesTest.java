@@ -81,7 +81,7 @@ class DeadlinesTest {
     }
 
     private void add(int seconds) {
-        var unused = command(seconds);
+        var _ = command(seconds);
     }
 
     private CompletableFuture<String> command(int seconds) {

@@ -61,7 +61,7 @@ class EventDispatcherTest {
 
     private List<String> follow(String prefix, long index) {
         List<String> seen = new ArrayList<>();
-        var unused = subscribe(prefix, index, seen::add);
+        var _ = subscribe(prefix, index, seen::add);
         return seen;
     }
 
@@ -159,7 +159,7 @@ class EventDispatcherTest {
     @Test
     void answerForSomePrefixesServesNoOtherCursor() {
         List<String> seen = new ArrayList<>();
-        var unused = subscribe("a", 10, event -> {
+        var _ = subscribe("a", 10, event -> {
             if (event.equals("a11")) {
                 request(9).complete(events("b12"));
             }
@@ -180,7 +180,7 @@ class EventDispatcherTest {
     @Test
     void cursorIsNotMergedWhileItDelivers() {
         List<String> seen = new ArrayList<>();
-        var unused = subscribe("a", 10, event -> {
+        var _ = subscribe("a", 10, event -> {
             if (event.equals("a11")) {
                 request(9).complete(events("a10", "a11", "a12"));
             }

@@ -114,13 +114,13 @@ class SlowLogTest {
     private static void fillAndAdd(VirtualLoop loop, RaftNode leader, int entries, Endpoint added) {
         loop.pass(Duration.ofSeconds(5));
         for (int i = 1; i <= entries; i++) {
-            var unused = leader.propose(Bytes.EMPTY);
+            var _ = leader.propose(Bytes.EMPTY);
             if (i % 1000 == 0) {
                 loop.pass(Duration.ofMillis(10));
             }
         }
         assertThat(leader.status().lastApplied()).isGreaterThan(entries);
-        var unused = leader.administration().changeMembers(now -> now.with(Member.joining(added, Suffrage.VOTER)));
+        var _ = leader.administration().changeMembers(now -> now.with(Member.joining(added, Suffrage.VOTER)));
     }
 
     /** All other tasks go on while the log blocks. */

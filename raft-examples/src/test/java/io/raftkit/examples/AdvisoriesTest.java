@@ -2,8 +2,6 @@ package io.raftkit.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,6 +14,8 @@ import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Compares the libraries on the class path with published advisories in the OSV format. The profile {@code advisories}
@@ -32,11 +32,11 @@ class AdvisoriesTest {
         }
 
         boolean isIn(JsonNode affected) {
-            if (!affected.at("/package/name").asText().equals(name)) {
+            if (!affected.at("/package/name").asString().equals(name)) {
                 return false;
             }
             for (JsonNode each : affected.path("versions")) {
-                if (each.asText().equals(version)) {
+                if (each.asString().equals(version)) {
                     return true;
                 }
             }
@@ -63,8 +63,8 @@ class AdvisoriesTest {
             libraries.stream()
                     .filter(library -> library.isIn(affected))
                     .map(library -> library.name() + " " + library.version() + ": "
-                            + advisory.path("id").asText() + " "
-                            + advisory.path("summary").asText())
+                            + advisory.path("id").asString() + " "
+                            + advisory.path("summary").asString())
                     .forEach(found::add);
         }
     }

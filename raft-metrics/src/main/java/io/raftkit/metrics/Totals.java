@@ -119,7 +119,7 @@ final class Totals {
     }
 
     private Peer added(NodeId id) {
-        return peers.computeIfAbsent(id, unused -> new Peer());
+        return peers.computeIfAbsent(id, _ -> new Peer());
     }
 
     private static double level(Queue queue) {

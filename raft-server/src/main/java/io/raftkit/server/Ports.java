@@ -55,6 +55,7 @@ final class Ports implements AutoCloseable {
     private @Nullable ClientPort clients;
     private @Nullable HttpApi http;
     private @Nullable TlsSecurity https;
+    private @Nullable OtherServers others;
     private @Nullable ServerMetrics metrics;
     private @Nullable HostPort clientAddress;
     private @Nullable HostPort httpAddress;
@@ -178,7 +179,7 @@ final class Ports implements AutoCloseable {
         if (present != null) {
             return present;
         }
-        OtherServers others = new OtherServers(plan, this::advertisedBy, security.forwarding(), this::httpsTrust);
+        others = new OtherServers(plan, this::advertisedBy, security.forwarding(), this::httpsTrust);
         present = served.routes(measure(), others);
         routes = present;
         return present;
@@ -259,6 +260,7 @@ final class Ports implements AutoCloseable {
         List<Runnable> steps = new ArrayList<>();
         synchronized (this) { // released before closing: the event loops may still be running application routes
             Optional.ofNullable(http).ifPresent(open -> steps.add(open::close));
+            Optional.ofNullable(others).ifPresent(open -> steps.add(open::close));
             Optional.ofNullable(https).ifPresent(open -> steps.add(open::close));
             Optional.ofNullable(clients).ifPresent(open -> steps.add(open::close));
             Optional.ofNullable(metrics).ifPresent(open -> steps.add(open::close));

@@ -94,17 +94,13 @@ public final class RaftServer implements AutoCloseable {
     }
 
     static ThreadFactory daemons(String name) {
-        return task -> {
-            Thread thread = new Thread(task, name);
-            thread.setDaemon(true);
-            return thread;
-        };
+        return Thread.ofPlatform().name(name).daemon().factory();
     }
 
     /** Maps a delay to an executor that runs each task on {@code timer} after that delay. */
     static Function<Duration, Executor> delays(ScheduledExecutorService timer) {
         return delay -> task -> {
-            var unused = timer.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+            var _ = timer.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
         };
     }
 
@@ -237,7 +233,7 @@ public final class RaftServer implements AutoCloseable {
         unlessExiting(() -> Runtime.getRuntime().addShutdownHook(hook));
         try {
             CountDownLatch ended = new CountDownLatch(1);
-            var unused = CompletableFuture.anyOf(closed, served.failed()).thenRun(ended::countDown);
+            var _ = CompletableFuture.anyOf(closed, served.failed()).thenRun(ended::countDown);
             ended.await();
             Throwable cause = served.failure().orElse(null);
             if (cause != null) {
@@ -314,7 +310,7 @@ public final class RaftServer implements AutoCloseable {
     /** Returns whether the step has succeeded in time. Unlike a request's future, also waits in a callback. */
     static boolean awaitAtMost(CompletableFuture<?> step, Duration limit) {
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
-        var unused = step.whenComplete((result, failure) -> ended.complete(failure == null));
+        var _ = step.whenComplete((result, failure) -> ended.complete(failure == null));
         return ended.completeOnTimeout(false, limit.toNanos(), TimeUnit.NANOSECONDS)
                 .join();
     }

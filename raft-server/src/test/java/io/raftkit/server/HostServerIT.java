@@ -101,7 +101,7 @@ class HostServerIT {
         hosts.start(1);
         create("a", "b", "c");
 
-        var unused = hosts.node(1, "b").propose(Bytes.utf8("fail"));
+        var _ = hosts.node(1, "b").propose(Bytes.utf8("fail"));
 
         assertThat(hosts.await(1, "GET /groups?trouble=true", "'name':'b'"))
                 .contains("'cause':'stopped'", "the state machine threw")

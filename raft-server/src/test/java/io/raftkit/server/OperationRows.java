@@ -175,14 +175,14 @@ record OperationRows(AdministeredServers on) {
     /** One port begins it, and the other shows it. */
     private void beginMove(String group, Endpoint target) {
         on.create(group, 1);
-        var unused = on.client(ADMIN_TOKEN).hosts().move(N1, GroupId.of(group), target);
+        var _ = on.client(ADMIN_TOKEN).hosts().move(N1, GroupId.of(group), target);
         AdministeredServers.await(
                 "the move", () -> on.http(ADMIN_TOKEN, "GET /groups/" + group).contains("moving"));
     }
 
     private void beginDrain(Endpoint target) {
         on.create("e", 1);
-        var unused = on.client(ADMIN_TOKEN).hosts().drain(N1, List.of(target));
+        var _ = on.client(ADMIN_TOKEN).hosts().drain(N1, List.of(target));
         AdministeredServers.await(
                 "the drain",
                 () -> on.http(ADMIN_TOKEN, "GET /status")

@@ -279,7 +279,7 @@ class RaftServerIT {
             }
         };
         RaftServer server = start(member(1, 1).stateMachine(faulty));
-        var unused = Session.open(server.node()).join().propose(Bytes.utf8("1"));
+        var _ = Session.open(server.node()).join().propose(Bytes.utf8("1"));
 
         assertThatThrownBy(server::await)
                 .isInstanceOf(NodeStoppedException.class)
@@ -288,7 +288,7 @@ class RaftServerIT {
         assertThatThrownBy(() -> start(member(1, 1))).hasMessageContaining("set 'formerMachine'");
         RaftServer mended =
                 start(member(1, 1).set("formerMachine", faulty.getClass().getName()));
-        var unusedToo = CompletableFuture.runAsync(mended::close);
+        var _ = CompletableFuture.runAsync(mended::close);
         mended.await();
     }
 
@@ -338,7 +338,7 @@ class RaftServerIT {
                 .query(Bytes.EMPTY, Consistency.atLeast(server.node().status().commitIndex() + 20));
         CompletableFuture<Void> closed = later.thenRun(server::close);
         for (int i = 0; i < 20; i++) {
-            var unused = server.node().propose(Bytes.EMPTY);
+            var _ = server.node().propose(Bytes.EMPTY);
         }
         closed.join();
         assertThat(server.node().health().isLive()).isFalse();

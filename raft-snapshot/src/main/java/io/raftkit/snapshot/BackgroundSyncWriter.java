@@ -28,11 +28,12 @@ final class BackgroundSyncWriter {
 
     /** Runs the background syncs, one thread for each sync in progress; idle threads end after 5 s. */
     private static final Executor SYNCS = new ThreadPoolExecutor(
-            0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> {
-                Thread thread = new Thread(task, "snapshot-sync");
-                thread.setDaemon(true);
-                return thread;
-            });
+            0,
+            Integer.MAX_VALUE,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            Thread.ofPlatform().name("snapshot-sync").daemon().factory());
 
     private final FileChannel channel;
     private final Path file;

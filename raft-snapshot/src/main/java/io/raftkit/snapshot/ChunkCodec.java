@@ -37,11 +37,11 @@ enum ChunkCodec {
                                     + Library.flagFor("com.github.luben.zstd_jni"),
                             e);
                 }
-                throw new IllegalStateException(
-                        "zstd-jni cannot load its native library (" + e + "). It unpacks the library to java.io.tmpdir,"
-                                + " which is " + System.getProperty("java.io.tmpdir") + ": set that property to a"
-                                + " writable directory whose files may be executed; " + Library.ZSTD.versions(),
-                        e);
+                String cure = Library.explainDenial(e, "com.github.luben.zstd_jni")
+                        .orElse("it unpacks the library to java.io.tmpdir, which is "
+                                + System.getProperty("java.io.tmpdir") + ": set that property to a writable directory"
+                                + " whose files may be executed; " + Library.ZSTD.versions());
+                throw new IllegalStateException("zstd-jni cannot load its native library (" + e + "); " + cure, e);
             }
         }
 

@@ -32,7 +32,7 @@ record PersistentMapKind() implements MapKind {
         @Override
         public boolean put(@Nullable Object key, @Nullable Object value) {
             Comparable<Object> next = (Comparable<Object>) key;
-            if (map == null && (keys.isEmpty() || next.compareTo(keys.get(keys.size() - 1)) > 0)) {
+            if (map == null && (keys.isEmpty() || next.compareTo(keys.getLast()) > 0)) {
                 keys.add(next);
                 values.add(value);
                 return true;

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 
 @Tag("full")
+@Tag("stores")
 class FileSnapshotStoreContractTest extends DirectorySnapshotStoreContract {
     @Override
     protected SnapshotStore open(Path directory) {

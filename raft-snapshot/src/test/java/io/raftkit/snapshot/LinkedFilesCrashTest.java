@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Cuts the power at every change, and fails every sync, while a snapshot with linked files replaces another. */
 @Tag("full")
+@Tag("stores")
 class LinkedFilesCrashTest {
     enum Step {
         TAKE_NEWER,

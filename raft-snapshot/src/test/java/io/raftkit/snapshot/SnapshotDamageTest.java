@@ -174,6 +174,7 @@ class SnapshotDamageTest {
     /** A checksum does not protect from a crafted file. */
     @Test
     @Tag("full")
+    @Tag("stores")
     void craftedHeaderWithRightChecksumsFailsOnlyAsAnUnreadableFile() throws IOException {
         take(FileSnapshotStore.open(directory, 2, SnapshotCompression.ZSTD), 7, state(100));
         Path file = file(directory, 7);

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Clean stops in virtual time, with snapshots and checkpoints on a volume of limited size. */
 @Tag("full")
+@Tag("stores")
 class StopOnSmallVolumeTest {
     private static final int MIB = 1024; // in KiB, the unit of all sizes here
     private static final List<String> GROUPS =

@@ -70,7 +70,7 @@ public final class Jvm {
     /** The first JVM that needs the archive creates it. The others, and later builds with the same jars, reuse it. */
     private static synchronized void requireArchive() {
         try (FileChannel channel = FileChannel.open(Path.of(ARCHIVE + ".lock"), CREATE, WRITE)) {
-            var unused = channel.lock(); // until the channel is closed
+            var _ = channel.lock(); // until the channel is closed
             if (!isArchiveCurrent()) {
                 create(ARCHIVE);
             }

@@ -16,7 +16,7 @@ public interface Client {
     /** A client whose requests are futures. */
     static Client of(LongFunction<? extends CompletableFuture<?>> request) {
         return (number, completion) -> {
-            var unused = request.apply(number).whenComplete((result, failure) -> completion.done(failure));
+            var _ = request.apply(number).whenComplete((result, failure) -> completion.done(failure));
         };
     }
 }

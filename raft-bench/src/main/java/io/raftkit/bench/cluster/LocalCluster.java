@@ -130,7 +130,7 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Starts a new node with empty directories, which asks to join the cluster. */
     public RaftNode join() throws Exception {
-        return launch(freeEndpoints(endpoints.size() + 1, 1).get(0));
+        return launch(freeEndpoints(endpoints.size() + 1, 1).getFirst());
     }
 
     /** Stops a node and starts it again. */

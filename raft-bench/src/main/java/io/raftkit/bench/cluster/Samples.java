@@ -31,7 +31,7 @@ public final class Samples {
 
     /** Always the same command. A benchmark of adapters uses {@link #commands}, because adapters may compress. */
     public static Bytes command() {
-        return commands(1, COMMAND_BYTES).get(0);
+        return commands(1, COMMAND_BYTES).getFirst();
     }
 
     /** Distinct commands of {@code size} random bytes, to be used in turn: 16 MiB, or fewer if they are short. */

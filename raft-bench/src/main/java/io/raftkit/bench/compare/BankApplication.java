@@ -46,12 +46,12 @@ final class BankApplication implements TypedApplication {
         public void submit(byte[] command, Completion completion) {
             // The command that tests a new connection comes before any account is open.
             Bank.Command transfer = Bank.transfer(ThreadLocalRandom.current(), Math.max(1, accounts));
-            var unused = client.propose(transfer).whenComplete((result, failure) -> completion.done(failure));
+            var _ = client.propose(transfer).whenComplete((result, failure) -> completion.done(failure));
         }
 
         @Override
         public void read(long key, Completion completion) {
-            var unused = client.query(Bank.account(key)).whenComplete((result, failure) -> completion.done(failure));
+            var _ = client.query(Bank.account(key)).whenComplete((result, failure) -> completion.done(failure));
         }
 
         @Override

@@ -11,12 +11,12 @@ record FutureRequester(
         implements Requester {
     @Override
     public void submit(byte[] command, Completion completion) {
-        var unused = writes.apply(command).whenComplete((result, failure) -> completion.done(failure));
+        var _ = writes.apply(command).whenComplete((result, failure) -> completion.done(failure));
     }
 
     @Override
     public void read(long key, Completion completion) {
-        var unused = reads.apply(key).whenComplete((result, failure) -> completion.done(failure));
+        var _ = reads.apply(key).whenComplete((result, failure) -> completion.done(failure));
     }
 
     @Override

@@ -182,7 +182,7 @@ public final class GapsCommand implements Callable<Integer> {
         private final Requester bank;
 
         BankWriter(ServedCluster cluster) throws InterruptedException {
-            var unused = cluster.awaitLeader();
+            var _ = cluster.awaitLeader();
             client = RaftClient.connect(IntStream.range(0, SERVERS)
                     .mapToObj(server -> RaftKitLibrary.id(server) + "=" + cluster.clientAddress(server))
                     .toArray(String[]::new));
@@ -239,7 +239,7 @@ public final class GapsCommand implements Callable<Integer> {
                 connections.add(cluster.connectTo(follower));
             }
             AtomicBoolean ofConnection = hasFailed;
-            connections.get(connections.size() - 1).submit(COMMAND, failure -> {
+            connections.getLast().submit(COMMAND, failure -> {
                 if (failure == null) {
                     onSuccess.run();
                 } else {

@@ -1,8 +1,5 @@
 package io.raftkit.bench.compare;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkit.bench.cluster.AdapterKind;
 import io.raftkit.bench.cluster.ScratchDirectory;
 import io.raftkit.bench.compare.measurement.Machine;
@@ -38,6 +35,9 @@ import org.openjdk.jmh.runner.options.CommandLineOptions;
 import org.openjdk.jmh.runner.options.Options;
 import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.VerboseMode;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Runs JMH with its own command line, records the machine with the results, and prints a summary. */
 public final class JmhRun {

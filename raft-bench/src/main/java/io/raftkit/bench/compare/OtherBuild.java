@@ -17,12 +17,15 @@ import java.util.jar.Manifest;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * A contender (a library to measure) on another build of RaftKit, such as {@code raftkit-json@old/raft-bench.jar}.
  *
- * <p>Its JVMs get the benchmark's classes from this build, so that load and instruments are the same for all builds.
- * They get no other class of this build: a module that the other build lacks is an error, and never a mix of versions.
+ * <p>Its JVMs get the benchmark's classes and their Jackson from this build, so that load and instruments are the same
+ * for all builds. They get no other class of this build: a module that the other build lacks is an error, and never a
+ * mix of versions.
  */
 public final class OtherBuild implements RaftLibrary {
     static final String SEPARATOR = "@";
@@ -45,7 +48,7 @@ public final class OtherBuild implements RaftLibrary {
             }
         }
         this.settings =
-                settingsOf(jars.get(0), "raft-bench.jar", library.settings().tuning());
+                settingsOf(jars.getFirst(), "raft-bench.jar", library.settings().tuning());
     }
 
     /**
@@ -90,21 +93,12 @@ public final class OtherBuild implements RaftLibrary {
     }
 
     private Path packBenchmark() throws IOException, URISyntaxException {
-        Path source = Path.of(OtherBuild.class
-                .getProtectionDomain()
-                .getCodeSource()
-                .getLocation()
-                .toURI());
         Path target = Files.createTempFile("raft-bench-", ".jar");
         target.toFile().deleteOnExit();
         try (ZipOutputStream out = new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(target)))) {
-            if (Files.isDirectory(source)) {
-                copyBenchmark(source, out);
-            } else {
-                try (FileSystem jar = FileSystems.newFileSystem(source)) {
-                    copyBenchmark(jar.getPath("/"), out);
-                }
-            }
+            copy(OtherBuild.class, "io/raftkit/bench", out);
+            copy(JsonParser.class, "tools/jackson/core", out);
+            copy(ObjectMapper.class, "tools/jackson/databind", out);
             if (!(library instanceof RaftKitWithAdapters)) { // the other build may not list this contender
                 out.putNextEntry(new ZipEntry("META-INF/services/" + RaftLibrary.class.getName()));
                 out.write(library.getClass().getName().getBytes(StandardCharsets.UTF_8));
@@ -113,8 +107,21 @@ public final class OtherBuild implements RaftLibrary {
         return target;
     }
 
-    private static void copyBenchmark(Path root, ZipOutputStream out) throws IOException {
-        try (Stream<Path> files = Files.walk(root.resolve("io/raftkit/bench"))) {
+    /** Copies a folder from the jar or directory of a class. */
+    private static void copy(Class<?> type, String folder, ZipOutputStream out) throws IOException, URISyntaxException {
+        Path source =
+                Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
+        if (Files.isDirectory(source)) {
+            copy(source, folder, out);
+        } else {
+            try (FileSystem jar = FileSystems.newFileSystem(source)) {
+                copy(jar.getPath("/"), folder, out);
+            }
+        }
+    }
+
+    private static void copy(Path root, String folder, ZipOutputStream out) throws IOException {
+        try (Stream<Path> files = Files.walk(root.resolve(folder))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 out.putNextEntry(new ZipEntry(root.relativize(file).toString().replace(File.separatorChar, '/')));
                 Files.copy(file, out);

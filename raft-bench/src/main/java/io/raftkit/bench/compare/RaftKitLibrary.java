@@ -229,7 +229,7 @@ public class RaftKitLibrary implements RaftLibrary {
             boolean hasLease = status.configuration().leaseMillis() == leaseMillis;
             if (status.isLeader() && !hasLease && !isLeaseRequested) {
                 isLeaseRequested = true;
-                var unused = node.administration()
+                var _ = node.administration()
                         .changeMembership(
                                 status.configuration().withLeaseMillis(leaseMillis), status.configurationIndex())
                         .whenComplete((index, failure) -> isLeaseRequested = failure == null);
@@ -239,8 +239,7 @@ public class RaftKitLibrary implements RaftLibrary {
 
         @Override
         public void submit(byte[] command, Completion completion) {
-            var unused =
-                    propose(encode(Bytes.wrap(command))).whenComplete((result, failure) -> completion.done(failure));
+            var _ = propose(encode(Bytes.wrap(command))).whenComplete((result, failure) -> completion.done(failure));
         }
 
         private CompletableFuture<Bytes> propose(Bytes command) {
@@ -255,7 +254,7 @@ public class RaftKitLibrary implements RaftLibrary {
 
         @Override
         public void read(long key, Completion completion) {
-            var unused = access.query(state.query(key), consistency)
+            var _ = access.query(state.query(key), consistency)
                     .whenComplete((result, failure) -> completion.done(failure));
         }
 

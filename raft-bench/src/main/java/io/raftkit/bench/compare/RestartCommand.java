@@ -87,7 +87,7 @@ public final class RestartCommand implements Callable<Integer> {
                     setup,
                     jvms.launcher().options());
             try {
-                var unused = cluster.awaitLeader();
+                var _ = cluster.awaitLeader();
                 RecordStore<?> records = RecordStore.json();
                 while (requesters.size() < clients) {
                     RaftClient client = connect();

@@ -136,7 +136,7 @@ interface AppendTarget extends AutoCloseable {
         @Override
         public void append(LogWrite write) throws Exception {
             store.write(write).toCompletableFuture().get();
-            LogId last = write.entries().get(write.entries().size() - 1).id();
+            LogId last = write.entries().getLast().id();
             if ((last.index() - compactedTo) / 2 >= keptEntries) {
                 compactedTo = last.index() - keptEntries;
                 store.compact(new LogId(last.term(), compactedTo));

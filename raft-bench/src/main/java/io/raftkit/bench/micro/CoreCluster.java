@@ -36,7 +36,7 @@ final class CoreCluster {
     private final Map<NodeId, RaftCore> cores = new TreeMap<>();
     private final Deque<Event> events = new ArrayDeque<>();
     private long now;
-    private NodeId leader = MEMBERS.get(0).id();
+    private NodeId leader = MEMBERS.getFirst().id();
 
     /**
      * The entries of the last non-empty log write. No message needs older entries, because each batch is replicated
@@ -122,7 +122,7 @@ final class CoreCluster {
     }
 
     private void replicate(NodeId self, Effect.Replicate effect) {
-        long skipped = effect.previous().index() + 1 - written.get(0).index();
+        long skipped = effect.previous().index() + 1 - written.getFirst().index();
         boolean isEmpty = effect.previous().equals(effect.last());
         List<LogEntry> entries = isEmpty ? List.of() : written.subList(Math.toIntExact(skipped), written.size());
         Message message = new Message.AppendEntries(

@@ -32,7 +32,7 @@ final class Flood {
             } else {
                 long sentAt = now;
                 sent++;
-                var unused = request.get().handle((result, failure) -> ended(sentAt, failure));
+                var _ = request.get().handle((result, failure) -> ended(sentAt, failure));
             }
         }
         return (double) sent / seconds;

@@ -205,7 +205,7 @@ public final class SnapshotUnderLoadCommand implements Callable<Integer> {
         if (taken.size() > 1) {
             throw new IllegalStateException("the nodes have different snapshots: " + taken);
         }
-        return taken.get(0);
+        return taken.getFirst();
     }
 
     /** Measures snapshot transfers and file copies alternately, because the speed of a disk changes over time. */

@@ -3,7 +3,6 @@ package io.raftkit.bench.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkit.bench.cluster.AdapterKind;
 import io.raftkit.bench.compare.measurement.Counts;
 import io.raftkit.bench.compare.measurement.Machine;
@@ -28,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.ObjectMapper;
 
 class ReportTest {
     private static final ObjectMapper JSON = new ObjectMapper();

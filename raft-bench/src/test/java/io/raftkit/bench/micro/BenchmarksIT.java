@@ -229,7 +229,7 @@ class BenchmarksIT {
         benchmark.start();
         try {
             benchmark.fill();
-            var unused = benchmark.cluster.leader().administration().transferLeadership();
+            var _ = benchmark.cluster.leader().administration().transferLeadership();
             for (int i = 0; i < 10_000 || changes.leaderChanges == 0; i++) {
                 benchmark.requests(changes);
             }

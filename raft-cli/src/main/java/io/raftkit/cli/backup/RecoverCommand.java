@@ -1,7 +1,5 @@
 package io.raftkit.cli.backup;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkit.cli.terminal.Output;
 import io.raftkit.error.DamagedLogException;
 import io.raftkit.error.DamagedStateException;
@@ -32,6 +30,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Creates a new cluster from the most up-to-date surviving server after the majority is lost. */
 @Command(

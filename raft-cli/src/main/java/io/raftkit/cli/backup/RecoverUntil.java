@@ -1,6 +1,5 @@
 package io.raftkit.cli.backup;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkit.cli.terminal.NewPathConverter;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
@@ -35,6 +34,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code recover --until}: starts a new cluster in a new directory, without the last entries of a log. */
 final class RecoverUntil {

@@ -1,7 +1,5 @@
 package io.raftkit.cli.backup;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkit.cli.terminal.Output;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Snapshot;
@@ -19,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The common part of the snapshot commands: a progress bar while a file is processed, then the result as text or JSON.

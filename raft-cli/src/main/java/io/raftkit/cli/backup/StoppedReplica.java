@@ -77,7 +77,7 @@ final class StoppedReplica implements StoppedServer.Stores {
                             ? host + " has no files of group " + group
                             : host + " has several replicas of group " + group + ": name one with --data: " + found);
         }
-        return found.get(0);
+        return found.getFirst();
     }
 
     private Path files() {

@@ -48,7 +48,7 @@ public final class StoredEntries {
 
     private static LogReport sound(LogReport report) throws IOException {
         if (!report.isSound()) {
-            throw new IOException(report.damages().get(0) + "; 'storage verify' lists all damage");
+            throw new IOException(report.damages().getFirst() + "; 'storage verify' lists all damage");
         }
         return report;
     }

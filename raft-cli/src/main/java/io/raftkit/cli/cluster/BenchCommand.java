@@ -1,6 +1,5 @@
 package io.raftkit.cli.cluster;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Measures the throughput and latency of key-value writes through a server's HTTP port. */
 @Command(
@@ -103,9 +103,9 @@ public final class BenchCommand implements Callable<Integer> {
         result.put("p99Millis", millis(sorted, 0.99));
         Table table = new Table("WRITES/S", "P50 MS", "P99 MS");
         table.add(
-                result.get("writesPerSecond").asText(),
-                result.get("p50Millis").asText(),
-                result.get("p99Millis").asText());
+                result.get("writesPerSecond").asString(),
+                result.get("p50Millis").asString(),
+                result.get("p99Millis").asString());
         cluster.print(result, table);
     }
 

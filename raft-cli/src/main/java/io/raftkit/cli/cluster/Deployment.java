@@ -60,7 +60,7 @@ public final class Deployment {
                 .filter(group ->
                         !group.isSupersededAmong(all) || group.knownLeader().isPresent())
                 .toList();
-        return all.size() > 1 && left.size() == 1 ? left.get(0) : group(name);
+        return all.size() > 1 && left.size() == 1 ? left.getFirst() : group(name);
     }
 
     /** The group of this name, if a host has reported it. Fails if there are several. */
@@ -189,7 +189,7 @@ public final class Deployment {
         if (problems.isEmpty()) {
             return group.knownLeader().isEmpty() ? "it has no leader" : "";
         }
-        return problems.get(0) + (problems.size() > 1 ? " (and " + (problems.size() - 1) + " more)" : "");
+        return problems.getFirst() + (problems.size() > 1 ? " (and " + (problems.size() - 1) + " more)" : "");
     }
 
     /** Ids, separated by commas. */

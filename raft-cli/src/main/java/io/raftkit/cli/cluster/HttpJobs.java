@@ -80,7 +80,8 @@ final class HttpJobs implements Hosts, AutoCloseable {
     @Override
     public CompletableFuture<Void> after(Duration delay) {
         return CompletableFuture.runAsync(
-                () -> {}, CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS));
+                () -> {},
+                CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, HttpAccess.IN_PARALLEL));
     }
 
     @Override

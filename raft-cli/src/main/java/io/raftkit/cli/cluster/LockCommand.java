@@ -1,6 +1,5 @@
 package io.raftkit.cli.cluster;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.raftkit.RaftAccess;
 import io.raftkit.cli.terminal.DurationConverter;
 import io.raftkit.client.RaftClient;
@@ -22,6 +21,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.node.ArrayNode;
 
 /** The group of commands for the locks of raft-coordination. */
 @Command(

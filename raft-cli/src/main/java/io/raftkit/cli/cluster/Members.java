@@ -1,8 +1,5 @@
 package io.raftkit.cli.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkit.client.verdict.NodeViews;
 import io.raftkit.client.verdict.ServerView;
 import io.raftkit.client.verdict.Verdict;
@@ -21,6 +18,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The members of a cluster, as a server knows them.
@@ -42,9 +42,9 @@ public record Members(@Nullable NodeId leader, long configurationIndex, List<Mem
         try {
             return new Members(
                     document.hasNonNull("leader")
-                            ? NodeId.of(document.path("leader").asText())
+                            ? NodeId.of(document.path("leader").asString(""))
                             : null,
-                    document.path("configurationIndex").asLong(),
+                    document.path("configurationIndex").asLong(0),
                     list(document.path("members")),
                     list(document.path("replacing")));
         } catch (IllegalArgumentException e) {
@@ -55,9 +55,10 @@ public record Members(@Nullable NodeId leader, long configurationIndex, List<Mem
     private static List<Member> list(JsonNode rows) {
         List<Member> members = new ArrayList<>();
         for (JsonNode row : rows) {
-            NodeId id = NodeId.of(row.path("id").asText());
-            Suffrage suffrage = Suffrage.valueOf(row.path("suffrage").asText().toUpperCase(Locale.ROOT));
-            members.add(Member.joining(new Endpoint(id, row.path("addr").asText()), suffrage));
+            NodeId id = NodeId.of(row.path("id").asString(""));
+            Suffrage suffrage =
+                    Suffrage.valueOf(row.path("suffrage").asString("").toUpperCase(Locale.ROOT));
+            members.add(Member.joining(new Endpoint(id, row.path("addr").asString("")), suffrage));
         }
         return members;
     }

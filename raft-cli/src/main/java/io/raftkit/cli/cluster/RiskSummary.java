@@ -1,11 +1,11 @@
 package io.raftkit.cli.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkit.client.verdict.ServerView;
 import io.raftkit.model.Risk;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Formats each {@link Risk} (a condition that endangers the data) for {@code status}. Like {@link VersionSummary}, it

@@ -1,6 +1,5 @@
 package io.raftkit.cli.cluster;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkit.client.verdict.NodeViews;
 import io.raftkit.client.verdict.ServerView;
 import io.raftkit.client.verdict.Verdict;
@@ -23,6 +22,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Shows all members of a cluster. */
 @Command(

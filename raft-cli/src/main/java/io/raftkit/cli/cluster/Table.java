@@ -16,8 +16,8 @@ final class Table {
 
     /** Appends a note to the last heading. */
     void annotate(String note) {
-        List<String> headings = new ArrayList<>(rows.get(0));
-        headings.add(headings.remove(headings.size() - 1) + note);
+        List<String> headings = new ArrayList<>(rows.getFirst());
+        headings.add(headings.removeLast() + note);
         rows.set(0, headings);
     }
 
@@ -29,7 +29,7 @@ final class Table {
 
     @Override
     public String toString() {
-        int[] widths = IntStream.range(0, rows.get(0).size())
+        int[] widths = IntStream.range(0, rows.getFirst().size())
                 .map(i ->
                         rows.stream().mapToInt(row -> row.get(i).length()).max().orElse(0))
                 .toArray();

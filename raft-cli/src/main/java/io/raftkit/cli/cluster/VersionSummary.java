@@ -1,6 +1,5 @@
 package io.raftkit.cli.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkit.client.verdict.ServerView;
 import io.raftkit.client.verdict.ServerView.Versions;
 import io.raftkit.deployment.HostFacts;
@@ -12,14 +11,15 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The versions of the servers that have answered, for the end of a table's heading. Scripts count the lines of {@code
  * status}, split its rows and search for ids, so the summary adds no line or column, and names no server.
  */
 final class VersionSummary {
-    /** Matches the versions before 0.9.0. A build of 0.9.0 itself may call itself {@code 0.9.0-SNAPSHOT}. */
-    private static final Pattern UNSUPPORTED = Pattern.compile("0\\.[0-8]\\..*");
+    /** Matches the versions before 0.10.0. A build of 0.10.0 itself may call itself {@code 0.10.0-SNAPSHOT}. */
+    private static final Pattern UNSUPPORTED = Pattern.compile("0\\.[0-9]\\..*");
 
     private VersionSummary() {}
 
@@ -27,15 +27,15 @@ final class VersionSummary {
     static Optional<String> warning(JsonNode servers) {
         List<String> old = servers.properties().stream()
                 .filter(server -> UNSUPPORTED
-                        .matcher(server.getValue().path("version").asText())
+                        .matcher(server.getValue().path("version").asString(""))
                         .matches())
                 .map(server -> server.getKey() + " ("
-                        + server.getValue().path("version").asText() + ")")
+                        + server.getValue().path("version").asString("") + ")")
                 .toList();
         return old.isEmpty()
                 ? Optional.empty()
-                : Optional.of("servers before RaftKit 0.9.0 must not run together with later releases: upgrade "
-                        + String.join(", ", old) + " to 0.9.0 first (docs/operations/UPGRADING.md)");
+                : Optional.of("servers before RaftKit 0.10.0 must not run together with this release: upgrade "
+                        + String.join(", ", old) + " to 0.10.0 first (docs/operations/UPGRADING.md)");
     }
 
     /** Summarizes the versions and cluster ids of the members of one cluster. */

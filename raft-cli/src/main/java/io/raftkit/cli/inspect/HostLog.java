@@ -1,6 +1,5 @@
 package io.raftkit.cli.inspect;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkit.cli.terminal.Output;
 import io.raftkit.model.GroupId;
 import io.raftkit.storage.mapdb.LogInspection;
@@ -9,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The log that the groups of a host share.

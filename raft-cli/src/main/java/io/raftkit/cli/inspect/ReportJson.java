@@ -1,13 +1,13 @@
 package io.raftkit.cli.inspect;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkit.model.HardState;
 import io.raftkit.model.LogEntry;
 import io.raftkit.storage.mapdb.LogReport;
 import io.raftkit.storage.mapdb.StoredBatch;
 import java.util.List;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The content of a log as JSON. */
 final class ReportJson {

@@ -1,6 +1,5 @@
 package io.raftkit.cli.inspect;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkit.cli.terminal.Output;
 import io.raftkit.model.EntryType;
 import io.raftkit.model.LogEntry;
@@ -16,6 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Prints the sizes of a log. */
 @Command(

@@ -1,6 +1,5 @@
 package io.raftkit.cli.inspect;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkit.cli.backup.RocksDbStates;
 import io.raftkit.cli.backup.StoredEntries;
 import io.raftkit.cli.backup.StoredFiles;
@@ -35,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Verifies the snapshots and states on disk in a data directory, and that the log can be replayed from one of them. */
 final class StoredStates {

@@ -128,7 +128,7 @@ class VerdictTest {
         Map<String, ServerView> views = new TreeMap<>();
         for (String id : ids) {
             Map<String, Object> view =
-                    new TreeMap<>(Map.of("leader", "a", "connected", ids, "version", "0.9.0", "cause", "none"));
+                    new TreeMap<>(Map.of("leader", "a", "connected", ids, "version", "0.10.0", "cause", "none"));
             if (id.equals(ids.get(ids.size() - 1))) {
                 view.putAll(ofLast);
             }
@@ -190,7 +190,7 @@ class VerdictTest {
         NodeStatus status = new NodeStatus(NodeId.of("d"), ServerRole.LEARNER, 2, A, 8, 7, 1, 9, 0, members, 1);
         return ServerView.of(new StatusReply(
                 new ServerReport(status, new NodeHealth(true, false, Duration.ZERO, reason), List.of(A)),
-                new ServerVersions("0.9.0", new Levels(3, 5), 4, true),
+                new ServerVersions("0.10.0", new Levels(3, 5), 4, true),
                 List.of(risks),
                 true));
     }

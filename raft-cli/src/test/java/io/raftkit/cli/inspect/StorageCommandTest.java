@@ -2,8 +2,6 @@ package io.raftkit.cli.inspect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkit.cli.Main;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.EntryType;
@@ -27,6 +25,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The output and exit codes of the commands that inspect a log. */
 class StorageCommandTest {
@@ -149,10 +149,10 @@ class StorageCommandTest {
                 .as("five writes, the batch written on closing, and the report")
                 .hasSize(7);
         assertThat(dumped.at("/1/entries/0/payload").binaryValue()).asString().isEqualTo("command 2");
-        assertThat(dumped.at("/6/sound").asText()).isEqualTo("true");
+        assertThat(dumped.at("/6/sound").asString()).isEqualTo("true");
         damage();
         JsonNode damaged = json(1, "verify");
-        assertThat(damaged.at("/0/sound").asText()).isEqualTo("false");
+        assertThat(damaged.at("/0/sound").asString()).isEqualTo("false");
         assertThat(damaged.at("/0/unreadable/0/firstIndex").asInt()).isEqualTo(3);
     }
 

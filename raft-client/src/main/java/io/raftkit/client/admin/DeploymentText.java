@@ -126,25 +126,26 @@ public final class DeploymentText {
     }
 
     private static void write(Object value, StringBuilder text) {
-        if (value instanceof Configuration configuration) {
-            text.append(
-                    Base64.getUrlEncoder().encodeToString(configuration.encode().toByteArray()));
-        } else if (value instanceof List<?> items) {
-            text.append('(');
-            for (int at = 0; at < items.size(); at++) {
-                write(items.get(at), text.append(at == 0 ? "" : " "));
+        switch (value) {
+            case Configuration configuration ->
+                text.append(Base64.getUrlEncoder()
+                        .encodeToString(configuration.encode().toByteArray()));
+            case List<?> items -> {
+                text.append('(');
+                for (int at = 0; at < items.size(); at++) {
+                    write(items.get(at), text.append(at == 0 ? "" : " "));
+                }
+                text.append(')');
             }
-            text.append(')');
-        } else if (value instanceof Map<?, ?> map) {
-            write(
-                    map.entrySet().stream()
-                            .flatMap(each -> Stream.of(each.getKey(), each.getValue()))
-                            .toList(),
-                    text);
-        } else if (value instanceof Record && !WORDS.containsKey(value.getClass())) {
-            write(namesAndValues(value), text);
-        } else {
-            text.append(TextTree.escaped(value instanceof Enum<?> constant ? constant.name() : value.toString()));
+            case Map<?, ?> map ->
+                write(
+                        map.entrySet().stream()
+                                .flatMap(each -> Stream.of(each.getKey(), each.getValue()))
+                                .toList(),
+                        text);
+            case Record _ when !WORDS.containsKey(value.getClass()) -> write(namesAndValues(value), text);
+            case Enum<?> constant -> text.append(TextTree.escaped(constant.name()));
+            default -> text.append(TextTree.escaped(value.toString()));
         }
     }
 

@@ -320,7 +320,7 @@ public final class HostOperations {
         }
         Move move = new Move(target.id(), placed(host.move(group, target)));
         moves.put(group, move);
-        var unused = move.result().thenRun(() -> moves.remove(group, move));
+        var _ = move.result().thenRun(() -> moves.remove(group, move));
         return move.result().copy();
     }
 

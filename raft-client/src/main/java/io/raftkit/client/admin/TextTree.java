@@ -47,7 +47,7 @@ record TextTree(String word, List<TextTree> items) {
             }
         }
         require(outer.isEmpty() && items.size() == 1);
-        return items.get(0);
+        return items.getFirst();
     }
 
     /** The items as pairs of a name and a value. */

@@ -59,7 +59,7 @@ public record WholeGroups(NodeId home, Hosts hosts) {
     }
 
     private CompletableFuture<Void> createInSteps(GroupId group, List<Endpoint> members, List<List<NodeId>> steps) {
-        List<NodeId> owners = steps.get(0); // only hosts that have the group can verify its members
+        List<NodeId> owners = steps.getFirst(); // only hosts that have the group can verify its members
         CompletableFuture<Outcomes> all = Outcomes.of(owners, id -> hosts.create(id, group, members));
         for (List<NodeId> step : steps.subList(1, steps.size())) {
             all = all.thenCompose(before -> before.refusal().isPresent()

@@ -59,7 +59,7 @@ final class Workers {
                             task.run();
                         },
                         pool);
-        var unused = result.whenComplete((done, failure) -> {
+        var _ = result.whenComplete((done, failure) -> {
             last.remove(group, turn);
             turn.complete(null);
         });

@@ -33,11 +33,8 @@ public final class BackupSender implements AutoCloseable {
     private static final int ATTEMPTS_WITHOUT_LEADER = 12;
 
     private final Administration node;
-    private final ExecutorService thread = Executors.newSingleThreadExecutor(task -> {
-        Thread created = new Thread(task, "raftkit-backup");
-        created.setDaemon(true);
-        return created;
-    });
+    private final ExecutorService thread = Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().name("raftkit-backup").daemon().factory());
 
     // Accessed only on the backup thread.
     private @Nullable CompletableFuture<SnapshotStream> opening;

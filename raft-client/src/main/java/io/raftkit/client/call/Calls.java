@@ -92,7 +92,7 @@ public final class Calls {
      */
     public <T> CompletableFuture<T> asChange(CompletableFuture<T> steps) {
         CompletableFuture<T> answer = newChange();
-        var unused = steps.handle((result, failure) ->
+        var _ = steps.handle((result, failure) ->
                 failure == null ? answer.complete(result) : answer.completeExceptionally(Causes.of(failure)));
         return answer;
     }

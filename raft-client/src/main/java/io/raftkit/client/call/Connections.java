@@ -180,7 +180,7 @@ public final class Connections {
     /** Registers a channel, so that it is closed when the client is. On the event loop. */
     void own(Channel channel) {
         channels.add(channel);
-        var unused = channel.closeFuture().addListener(closed -> channels.remove(channel));
+        var _ = channel.closeFuture().addListener(closed -> channels.remove(channel));
     }
 
     /** Runs a task on the event loop after a delay, unless the client is closed first. The task must not block. */
@@ -192,7 +192,7 @@ public final class Connections {
         if (loop.inEventLoop()) {
             var due = loop.schedule(() -> runIfOpen(task), TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS);
             scheduled.add(due);
-            var unused = due.addListener(scheduled::remove);
+            var _ = due.addListener(scheduled::remove);
         } else {
             execute(() -> schedule(delay, task));
         }
@@ -319,7 +319,7 @@ public final class Connections {
     private void leaveLoop() {
         List.copyOf(hosts.values()).forEach(host -> host.close(Servers.CLOSED));
         List.copyOf(channels).forEach(channel -> {
-            var unused = channel.close();
+            var _ = channel.close();
         });
         List.copyOf(scheduled).forEach(task -> task.cancel(false));
     }

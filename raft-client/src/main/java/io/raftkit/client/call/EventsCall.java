@@ -66,7 +66,7 @@ public final class EventsCall extends RetriedCall {
         Frame request =
                 new Frame(Kind.EVENTS, 0, index, whose, EventFilter.of(prefixes).encode());
         new EventsCall(calls, request, watch, 1, null).send();
-        var unused = watch.answer.whenComplete((events, failure) -> {
+        var _ = watch.answer.whenComplete((events, failure) -> {
             if (watch.present != null) {
                 calls.servers().schedule(Duration.ZERO, watch::cancel);
             }
@@ -92,7 +92,7 @@ public final class EventsCall extends RetriedCall {
 
     private List<Published> decode(Frame reply) {
         List<Published> events = Frame.decodePublished(reply.body());
-        calls.saw(events.get(events.size() - 1).index());
+        calls.saw(events.getLast().index());
         return events;
     }
 

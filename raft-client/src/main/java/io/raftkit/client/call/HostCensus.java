@@ -52,7 +52,7 @@ public final class HostCensus<T> {
         Servers servers = calls.servers();
         Runnable stop = () -> census.end.completeExceptionally(servers.stopped());
         servers.onClose(stop);
-        var unused = census.end.whenComplete((done, failure) -> servers.forget(stop));
+        var _ = census.end.whenComplete((done, failure) -> servers.forget(stop));
         servers.schedule(Duration.ZERO, census::askNewHosts);
         return census.end;
     }
@@ -105,7 +105,7 @@ public final class HostCensus<T> {
     }
 
     private void ask(GroupAttachment host) {
-        var unused = new SingleCall<>(calls, request, host, reply -> decoder.apply(reply.body()))
+        var _ = new SingleCall<>(calls, request, host, reply -> decoder.apply(reply.body()))
                 .send()
                 .whenComplete((answer, failure) -> servers.schedule(Duration.ZERO, () -> {
                     NodeId id = host.server().id();

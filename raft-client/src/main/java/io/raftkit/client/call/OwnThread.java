@@ -49,8 +49,7 @@ final class OwnThread {
     }
 
     private Thread newThread(Runnable work) {
-        Thread created = new Thread(work, name);
-        created.setDaemon(true);
+        Thread created = Thread.ofPlatform().name(name).daemon().unstarted(work);
         thread = created;
         return created;
     }

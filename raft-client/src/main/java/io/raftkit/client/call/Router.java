@@ -77,7 +77,7 @@ public final class Router {
         this.list = list;
         this.recovery = new RecoveryWatch(list, servers.options().requestTimeout());
         this.stalls = new StallDetector(servers, list, recovery::clusterWorks);
-        this.present = list.all().get(0);
+        this.present = list.all().getFirst();
     }
 
     GroupAttachment present() {

@@ -145,7 +145,7 @@ final class SharedLoop {
     private void checkLater() {
         if (!loop.isShuttingDown() && !isCheckDue) {
             isCheckDue = true;
-            var unused = loop.schedule(this::check, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = loop.schedule(this::check, CHECK_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -190,7 +190,7 @@ final class SharedLoop {
 
     void shutDown() {
         connector.close();
-        var unused = sockets.group().shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS);
+        var _ = sockets.group().shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS);
         pool.shutdown();
     }
 

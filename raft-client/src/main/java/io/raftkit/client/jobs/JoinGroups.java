@@ -69,7 +69,7 @@ public record JoinGroups(Map<GroupId, List<NodeId>> joining, Set<GroupId> withou
             if (member != null && member.suffrage() == Suffrage.OBSERVER) { // no leader promotes an observer by itself
                 Step add = new Step.Add(group.name(), group.cluster(), member.endpoint());
                 plan.add(Task.of(
-                        group.name(), "give " + host + " a vote", group.hosts().get(0), add));
+                        group.name(), "give " + host + " a vote", group.hosts().getFirst(), add));
             } else {
                 plan.await(group.name(), host + " gets its vote when it has caught up");
             }

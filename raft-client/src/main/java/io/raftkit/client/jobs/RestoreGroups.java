@@ -91,7 +91,7 @@ public record RestoreGroups(
     public void check(Survey survey) {
         List<GroupId> taken = taken(survey);
         if (!taken.isEmpty() && !isOnlyMissing) {
-            throw exists(taken.get(0));
+            throw exists(taken.getFirst());
         }
         long usable = survey.hosts().values().stream()
                 .filter(host -> !host.isDrained())
@@ -186,7 +186,7 @@ public record RestoreGroups(
         if (begun != null) {
             named.grow(begun, further, wanted(name, survey), plan);
         } else if (!voters.isEmpty()) {
-            NodeId first = voters.get(0);
+            NodeId first = voters.getFirst();
             long time = backup(name).metadata().timestamp();
             String action = "restore on " + Plan.names(voters)
                     + (time == 0

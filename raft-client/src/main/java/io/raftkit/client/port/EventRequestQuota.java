@@ -41,7 +41,7 @@ public final class EventRequestQuota {
             evicted.completeExceptionally(
                     new OverloadedException("too many pending event requests: evicted for another client"));
         }
-        var unused = request.whenComplete((events, failure) -> release(client, request));
+        var _ = request.whenComplete((events, failure) -> release(client, request));
         return true;
     }
 

@@ -214,7 +214,7 @@ public final class HostTarget implements PortTarget {
         if (targets.size() != 1) {
             throw new IllegalArgumentException("a move has one target, not " + targets);
         }
-        return targets.get(0);
+        return targets.getFirst();
     }
 
     private static SnapshotStream backup(Bytes description, Path state) throws IOException {

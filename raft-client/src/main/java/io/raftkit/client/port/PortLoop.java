@@ -50,7 +50,7 @@ public final class PortLoop {
     public void add(Channel channel) {
         ServedClient client = new ServedClient(channel, shared, replies::add);
         clients.add(client);
-        var unused = channel.closeFuture().addListener(closed -> clients.remove(client));
+        var _ = channel.closeFuture().addListener(closed -> clients.remove(client));
         channel.pipeline().addLast(new FrameDecoder(), client, new ConnectionErrorHandler(shared.log()));
     }
 

@@ -35,7 +35,7 @@ final class ServedBackups {
     /** Serves a request to begin, continue or end a backup, and passes the reply to {@code target}. */
     void serve(ServedGroup group, Frame request, Consumer<Frame> target) {
         long number = request.number();
-        var unused = piece(group, request.text(), request.value())
+        var _ = piece(group, request.text(), request.value())
                 .whenComplete((piece, failure) -> target.accept(
                         failure == null
                                 ? new Frame(Kind.ANSWER, number, 0, "", piece)

@@ -50,7 +50,7 @@ public final class Mailbox<T> {
             consumer.accept(batch);
         } finally {
             if (size.addAndGet(-count) > 0 && !loop.isShuttingDown()) {
-                var unused = loop.schedule(this::deliver, 1, TimeUnit.NANOSECONDS); // timers run after the sockets
+                var _ = loop.schedule(this::deliver, 1, TimeUnit.NANOSECONDS); // timers run after the sockets
             }
         }
     }

@@ -64,7 +64,7 @@ class RecoverGroupsTest {
         ClusterId ofB = cluster("n3", "b");
         stop("n1", "n2");
         stepsLeft = steps;
-        var unused = job("n1", "n2").run(line -> {});
+        var _ = job("n1", "n2").run(line -> {});
         hosts.await("the interruption", () -> stepsLeft < 0);
         stop("n3");
         start("n3");
@@ -123,7 +123,7 @@ class RecoverGroupsTest {
         String longer = deposed.status().id().value();
         hosts.network.disconnect(NodeId.of(longer));
         for (int i = 0; i < 20; i++) {
-            var unused = deposed.propose(Bytes.utf8("?"));
+            var _ = deposed.propose(Bytes.utf8("?"));
         }
         hosts.await("its abdication", () -> !deposed.status().isLeader());
         hosts.write("a", "y");

@@ -198,7 +198,7 @@ class UnsentAnswersTest {
             for (Client client : clients) {
                 boolean fails = round == 0;
                 client.unread.forEach(write -> {
-                    var unused = fails ? write.tryFailure(new IllegalStateException()) : write.trySuccess();
+                    var _ = fails ? write.tryFailure(new IllegalStateException()) : write.trySuccess();
                 });
                 client.unread.clear();
             }

@@ -152,15 +152,13 @@ class ClientProtocolTest {
                 .matches(Failure::forbidsRetry);
     }
 
-    /** Servers and clients of 0.9.0 name and recognise this bottleneck only by these words. */
+    /** Members name and recognise this bottleneck by these words when they refuse a forwarded command. */
     @Test
     void bottleneckIsAlsoNamedInTheText() {
         String text = "commands arrive faster than the links and disks commit them: send fewer";
 
         assertThat(Bottleneck.COMMITS.encode()).isEqualTo(Bytes.utf8(text));
         assertThat(Bottleneck.decode(Bytes.utf8(text))).isEqualTo(Bottleneck.COMMITS);
-        assertThat(Failure.decode(new Frame(Kind.FAILURE, 3, 1, text, bytes("07")), 0))
-                .matches(Bottleneck.COMMITS::hasCaused);
     }
 
     @Test

@@ -46,7 +46,7 @@ class MailboxIT {
     @Test
     void timersRunBetweenBatches() throws Exception {
         mailbox.add(() -> {
-            var unused = loop.schedule(() -> batchesBefore.complete(batches.get()), 1, TimeUnit.NANOSECONDS);
+            var _ = loop.schedule(() -> batchesBefore.complete(batches.get()), 1, TimeUnit.NANOSECONDS);
             keepBusy();
         });
         assertThat(batchesBefore.get()).isEqualTo(1);

@@ -46,17 +46,6 @@ class ServerReportTest {
         assertThat(ServerReports.decode(ServerReports.encode(REPLY))).isEqualTo(REPLY);
     }
 
-    /** A server of 0.9.0 labels the configuration as format 3 at each level. The format follows the length. */
-    @Test
-    void configurationOfLevel3IsAlsoReadInFormat3() {
-        String encoded = HexFormat.of().formatHex(ServerReports.encode(REPLY).toByteArray());
-        assertThat(encoded).containsOnlyOnce("0000002104");
-
-        byte[] relabelled = HexFormat.of().parseHex(encoded.replace("0000002104", "0000002103"));
-
-        assertThat(ServerReports.decode(Bytes.wrap(relabelled))).isEqualTo(REPLY);
-    }
-
     @Test
     void versionOfAHostFollowsItsReport() {
         byte[] report = HexFormat.of().parseHex("00016100016200000000");

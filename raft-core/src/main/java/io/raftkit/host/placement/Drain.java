@@ -95,7 +95,7 @@ final class Drain {
         try {
             Move move = moves.depart(group, choose(group), false);
             underWay++;
-            var unused = move.result()
+            var _ = move.result()
                     .whenComplete((nothing, failure) -> context.loop().execute(() -> ended(group, move, failure)));
         } catch (RuntimeException e) {
             failed(e);

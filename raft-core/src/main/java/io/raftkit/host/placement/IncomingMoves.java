@@ -96,7 +96,7 @@ final class IncomingMoves {
         } else if (creating.size() < MAX_CREATIONS && provisional.hasOrder(key.move())) {
             // Without the order, this host would not delete the replica if the move failed.
             creating.put(group, key);
-            var unused = provisional.expect(request.move()).whenComplete((nothing, failure) -> {
+            var _ = provisional.expect(request.move()).whenComplete((nothing, failure) -> {
                 Optional<String> obstacle =
                         failure == null ? objection.apply(request) : Optional.of(String.valueOf(failure.getMessage()));
                 if (obstacle.isPresent()) {
@@ -113,7 +113,7 @@ final class IncomingMoves {
 
     private void issue(Key key, long now) {
         if (tickets.size() < MAX_TICKETS || tickets.containsKey(key)) {
-            Ticket ticket = tickets.computeIfAbsent(key, unused -> new Ticket(context.nonce(), now));
+            Ticket ticket = tickets.computeIfAbsent(key, _ -> new Ticket(context.nonce(), now));
             answer(key, ticket.number(), Incarnation.UNKNOWN, 0);
         }
     }

@@ -136,7 +136,7 @@ final class LeaderBalance {
                     && mayLead(status.configuration())
                     && !askedAt.containsKey(replica.group())
                     && !isLeaving.test(replica.group())) {
-                byLeader.computeIfAbsent(leader, unused -> new ArrayList<>()).add(replica);
+                byLeader.computeIfAbsent(leader, _ -> new ArrayList<>()).add(replica);
             }
         }
         return byLeader;
@@ -158,7 +158,7 @@ final class LeaderBalance {
             underWay.add(transfer);
             askedAt.put(transfer.replica().group(), context.loop().nanoTime());
             context.loop().schedule(context.timeouts(TRANSFER_TIMEOUTS), () -> ended(transfer));
-            var unused = requests(transfer)
+            var _ = requests(transfer)
                     .readIndex()
                     .whenComplete((answer, failure) ->
                             context.loop().execute(failure == null ? () -> ask(transfer) : () -> ended(transfer)));
@@ -171,7 +171,7 @@ final class LeaderBalance {
                 && transfer.from().equals(replica.node().monitor().status().leader())
                 && !isLeaving.test(replica.group());
         if (isStillRight) {
-            var unused = requests(transfer)
+            var _ = requests(transfer)
                     .transferLeadership(self, true)
                     .whenComplete((index, failure) -> context.loop().execute(() -> ended(transfer)));
         } else {

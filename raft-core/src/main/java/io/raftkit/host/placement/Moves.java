@@ -81,7 +81,7 @@ final class Moves {
         Move move = new Move(context, replica, coordinator(order), orphanCleaner);
         byGroup.put(group, move);
         byNumber.put(number, move);
-        var unused = move.result().whenComplete((nothing, failure) -> {
+        var _ = move.result().whenComplete((nothing, failure) -> {
             byGroup.remove(group);
             byNumber.remove(number);
             if (move.hasEnded(State.SILENT)) {

@@ -102,28 +102,29 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
 
     private void dispatch(NodeId from, HostMessage message) {
         waitingMessages.decrementAndGet();
-        if (message instanceof HostMessage.Leading leading) {
-            balance.received(from, leading);
-        } else if (message instanceof HostMessage.MoveRequest request) {
-            if (orphanCleaner.cancel(request.group())) {
-                incomingMoves.received(from, request);
+        switch (message) {
+            case HostMessage.Leading leading -> balance.received(from, leading);
+            case HostMessage.MoveRequest request -> {
+                if (orphanCleaner.cancel(request.group())) {
+                    incomingMoves.received(from, request);
+                }
             }
-        } else if (message instanceof HostMessage.MoveResponse response) {
-            moves.received(from, response);
-        } else if (message instanceof HostMessage.Placing placing) {
-            PlacementCodec.decode(placing.content()).ifPresent(note -> dispatch(from, note));
+            case HostMessage.MoveResponse response -> moves.received(from, response);
+            case HostMessage.Placing placing ->
+                PlacementCodec.decode(placing.content()).ifPresent(note -> dispatch(from, note));
+            case HostMessage.ClientPort _, HostMessage.IsHost _, HostMessage.GroupGone _, HostMessage.Beat _ -> {}
         }
     }
 
     private void dispatch(NodeId from, PlacementMessage note) {
-        if (note instanceof PlacementMessage.Order order) {
-            moves.received(from, order);
-        } else if (note instanceof PlacementMessage.Question question) {
-            orphanCleaner.received(from, question, moves::adds);
-        } else if (note instanceof PlacementMessage.Report report) {
-            moves.received(from, report);
-            orphanCleaner.received(report);
-            provisional.received(report);
+        switch (note) {
+            case PlacementMessage.Order order -> moves.received(from, order);
+            case PlacementMessage.Question question -> orphanCleaner.received(from, question, moves::adds);
+            case PlacementMessage.Report report -> {
+                moves.received(from, report);
+                orphanCleaner.received(report);
+                provisional.received(report);
+            }
         }
     }
 
@@ -246,7 +247,7 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
             }
             CompletableFuture<Void> result = new CompletableFuture<>();
             drained = result;
-            var unused = answer.whenComplete((nothing, failure) -> result.cancel(false));
+            var _ = answer.whenComplete((nothing, failure) -> result.cancel(false));
             CompletableFuture<Void> marked = placementFiles.setDrained(true);
             var ignored = marked.whenComplete(
                     (nothing, failure) -> new Drain(context, moves, others, progress, result).proceed());
@@ -263,7 +264,7 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
         CompletableFuture<Void> answer = new CompletableFuture<>();
         long call = lastCall.incrementAndGet();
         pending.put(call, answer);
-        var unused = answer.whenComplete((nothing, failure) -> pending.remove(call));
+        var _ = answer.whenComplete((nothing, failure) -> pending.remove(call));
         if (isClosed) {
             answer.completeExceptionally(stopped());
             return answer;

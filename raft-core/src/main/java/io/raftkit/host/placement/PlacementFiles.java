@@ -158,7 +158,7 @@ final class PlacementFiles {
     }
 
     void forget(GroupId group) {
-        var unused = change(MOVES, directory -> DurableFiles.delete(directory.resolve(group + SUFFIX)));
+        var _ = change(MOVES, directory -> DurableFiles.delete(directory.resolve(group + SUFFIX)));
     }
 
     private CompletableFuture<Void> change(String name, Change change) {
@@ -167,7 +167,7 @@ final class PlacementFiles {
         }
         Path file = root.resolve(name);
         CompletableFuture<Void> result = new CompletableFuture<>();
-        var unused = last.whenComplete((nothing, failure) -> context.runApart(result, () -> {
+        var _ = last.whenComplete((nothing, failure) -> context.runApart(result, () -> {
             try {
                 change.apply(file);
             } catch (IOException e) {

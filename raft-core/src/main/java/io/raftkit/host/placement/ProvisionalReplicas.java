@@ -118,7 +118,7 @@ final class ProvisionalReplicas {
 
     private void keep(Order order) {
         // The result is ignored: if this write fails, the order that was stored earlier is sufficient.
-        var unused = placementFiles.keep(order);
+        var _ = placementFiles.keep(order);
         watch(order);
     }
 
@@ -195,7 +195,7 @@ final class ProvisionalReplicas {
             try {
                 Step.Discard step = new Step.Discard(
                         order.group(), order.cluster(), order.target().incarnation(), order.members());
-                var unused = orphanCleaner.begin(step).whenComplete((nothing, failure) -> {
+                var _ = orphanCleaner.begin(step).whenComplete((nothing, failure) -> {
                     if (failure instanceof InvalidRequestException && equals(byGroup.get(order.group()))) {
                         foundMember(replica.status().configuration());
                     }

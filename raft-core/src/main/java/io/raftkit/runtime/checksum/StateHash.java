@@ -216,7 +216,7 @@ public record StateHash(long index, long strict, StateDigest unordered, long jso
     }
 
     public void writeTo(ByteBuffer target) {
-        // The third place is unused, and stays for the layout that release 0.9.0 reads.
+        // The third place is unused, and stays for the layout that peers read.
         unordered.encode().writeTo(target.putLong(index).putLong(strict).putLong(NONE));
         target.putLong(json).putLong(declared).putLong(whole).putInt(jdk);
     }

@@ -92,7 +92,7 @@ final class Mismatch {
     static String list(List<NodeId> members) {
         List<String> names = members.stream().map(NodeId::value).toList();
         if (names.size() == 1) {
-            return names.get(0);
+            return names.getFirst();
         }
         int shown = Math.min(names.size(), MAX_NAMES) - 1;
         String rest = names.size() > MAX_NAMES ? (names.size() - shown) + " others" : names.get(shown);

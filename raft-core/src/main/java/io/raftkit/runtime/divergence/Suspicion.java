@@ -347,7 +347,7 @@ final class Suspicion {
         ReplicaDifference difference = Mismatch.isUndecided(open.difference()) && !majority.isEmpty()
                 ? new Mismatch(open.difference().lastIndex())
                         .against(List.of(settings.self()), majority)
-                        .get(0)
+                        .getFirst()
                 : open.difference();
         condition.differs(new Divergence(difference, verdict, majority, evidence));
         if (open.majority().isEmpty() && !majority.isEmpty()) {

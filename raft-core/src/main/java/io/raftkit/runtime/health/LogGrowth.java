@@ -42,8 +42,8 @@ final class LogGrowth {
 
     /** Records the current length. At {@link #maxSamples}, drops every second sample, so that the oldest is kept. */
     void sample(long now, long lastIndex) {
-        while (!samples.isEmpty() && samples.get(samples.size() - 1).lastIndex() >= lastIndex) {
-            samples.remove(samples.size() - 1);
+        while (!samples.isEmpty() && samples.getLast().lastIndex() >= lastIndex) {
+            samples.removeLast();
         }
         if (samples.size() == maxSamples) {
             List<Sample> everyOther = new ArrayList<>();

@@ -58,7 +58,7 @@ public final class SharedLimits {
     }
 
     SharedBudget inFlightTo(NodeId peer) {
-        return inFlight.computeIfAbsent(peer, unused -> new SharedBudget(maxInFlightBytes));
+        return inFlight.computeIfAbsent(peer, _ -> new SharedBudget(maxInFlightBytes));
     }
 
     /** The bytes in flight to all peers. */

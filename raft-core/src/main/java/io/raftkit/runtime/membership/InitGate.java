@@ -129,7 +129,7 @@ public final class InitGate {
 
     /** A file that stayed would let the node begin a second cluster after the loss of its log. */
     private void deleteOnceBegun(InitFile file) {
-        var unused = peers.configured().thenRun(() -> disk.execute(lifecycle.guard(() -> delete(file))));
+        var _ = peers.configured().thenRun(() -> disk.execute(lifecycle.guard(() -> delete(file))));
     }
 
     private void delete(InitFile file) {

@@ -248,7 +248,7 @@ public final class EventReporter implements RiskSource {
         LOG.info(
                 "{}: {}. This will appear in the node's health and risks unless the states turn out to be equal",
                 settings,
-                differences.get(0).description());
+                differences.getFirst().description());
         differences.forEach(difference -> callListener(() -> listener.replicaDiffers(difference)));
     }
 

@@ -23,7 +23,7 @@ public final class Listeners implements InvocationHandler {
     /** One listener that calls all of these in order. */
     public static NodeListener of(List<NodeListener> all) {
         if (all.size() <= 1) {
-            return all.isEmpty() ? NodeListener.NONE : all.get(0);
+            return all.isEmpty() ? NodeListener.NONE : all.getFirst();
         }
         return (NodeListener) Proxy.newProxyInstance(
                 NodeListener.class.getClassLoader(), new Class<?>[] {NodeListener.class}, new Listeners(all));

@@ -141,7 +141,7 @@ public final class DisputedState implements SnapshotReceiver.Gate {
         }
         Outcome last = current();
         Path earlier = last == null ? null : last.file();
-        Path file = earlier != null ? earlier : files.get(Files.exists(files.get(0)) ? 1 : 0);
+        Path file = earlier != null ? earlier : files.get(Files.exists(files.getFirst()) ? 1 : 0);
         long index = applier.lastApplied();
         if (last != null && last.failure() == null && !copier.canCapture()) {
             record(index, file, null); // a stored snapshot is older than the copy that exists

@@ -210,7 +210,7 @@ public final class Scrubber {
         } else if (!condition.now().canSnapshot()) {
             later(SECOND, () -> replaceSnapshot(pause));
         } else {
-            var unused = snapshotRequests.takeSnapshot().whenComplete((taken, failure) -> {
+            var _ = snapshotRequests.takeSnapshot().whenComplete((taken, failure) -> {
                 replacementFailure = failure == null ? "" : ", but the last attempt failed: " + failure.getMessage();
                 later(pause, () -> replaceSnapshot(Math.min(HOUR, 2 * pause)));
             });

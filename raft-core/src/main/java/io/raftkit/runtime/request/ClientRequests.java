@@ -157,7 +157,7 @@ public final class ClientRequests {
     public CompletableFuture<Snapshot> snapshot() {
         return submit(Request.ADMINISTRATION, started -> {
             CompletableFuture<Snapshot> taken = started.takeSnapshot();
-            var unused = taken.thenAccept(started.space()::keep);
+            var _ = taken.thenAccept(started.space()::keep);
             return taken;
         });
     }
@@ -171,7 +171,7 @@ public final class ClientRequests {
 
     /** An idle node reuses its last snapshot. If the file was deleted, a second attempt takes a new one. */
     private void openBackup(CompletableFuture<SnapshotStream> answer, boolean isFirstAttempt) {
-        var unused = submit(started -> started.reads()
+        var _ = submit(started -> started.reads()
                         .read(null, false)
                         .thenCompose(fresh -> {
                             started.source().requireSuitableForBackup();
@@ -229,7 +229,7 @@ public final class ClientRequests {
             request.accept(started, answer);
             Runnable fail = () -> answer.completeExceptionally(lifecycle.stopped());
             onStop(fail);
-            var unused = answer.whenComplete((index, failure) -> forget(fail));
+            var _ = answer.whenComplete((index, failure) -> forget(fail));
 
             return answer;
         });
@@ -271,7 +271,7 @@ public final class ClientRequests {
         }
         long begun = clock.nanoTime();
         CompletableFuture<T> answer = submit(request);
-        var unused = answer.whenComplete((result, failure) -> {
+        var _ = answer.whenComplete((result, failure) -> {
             long nanos = clock.nanoTime() - begun;
             measurements.report(each -> each.answered(kind, nanos, failure));
         });

@@ -30,7 +30,7 @@ final class CursorCheck {
             return;
         }
         try {
-            var unused = IndexedAnswer.withIndex(node.reads().catchUp()).whenComplete((confirmed, failure) -> {
+            var _ = IndexedAnswer.withIndex(node.reads().catchUp()).whenComplete((confirmed, failure) -> {
                 if (failure != null) {
                     repeat();
                 } else if (confirmed.index() < cursor) {

@@ -30,7 +30,7 @@ public final class EarlyCommands {
             try {
                 CompletableFuture<T> sent = request.get();
                 return () -> {
-                    var unused = sent.handle((result, failure) ->
+                    var _ = sent.handle((result, failure) ->
                             failure == null ? answer.complete(result) : answer.completeExceptionally(failure));
                 };
             } catch (RuntimeException e) {

@@ -234,10 +234,6 @@ public final class PendingProposals {
 
     /** Proposes to end sessions, without awaiting the result. If that is refused at once, it is only logged. */
     public void expire(SessionRequest.Expire request) {
-        proposeAtOnce(request);
-    }
-
-    private void proposeAtOnce(SessionRequest request) {
         try {
             inbox.offer(open(request.encode(), true, Proposal.UNCHECKED, new Result(isOwnThread)));
         } catch (RaftException e) {
@@ -253,20 +249,8 @@ public final class PendingProposals {
     /** Proposes a command of a client, which is also told the index. */
     CompletableFuture<Applied> apply(Bytes command, boolean isOfSession, int checkedBy) {
         ResultWithIndex answer = new ResultWithIndex(isOwnThread);
-        offer(open(command, isOfSession, checkedBy, answer));
+        shedder.offer(open(command, isOfSession, checkedBy, answer));
         return answer;
-    }
-
-    /**
-     * Returns whether the proposal was admitted at once. An ordered keep-alive waits behind its session's commands,
-     * possibly for longer than the session's timeout, so this node renews the session meanwhile.
-     */
-    private boolean offer(Proposal proposal) {
-        boolean isAdmitted = shedder.offer(proposal);
-        if (!isAdmitted && proposal.isOfSession() && SessionRequest.isOrderedKeepAlive(proposal.command())) {
-            proposeAtOnce(SessionRequest.KeepAlive.renewal(SessionRequest.sessionOf(proposal.command()), 0));
-        }
-        return isAdmitted;
     }
 
     Proposal open(Bytes command, boolean isOfSession, int checkedBy, Answer<?> answer) {
@@ -326,7 +310,7 @@ public final class PendingProposals {
             } else if (availability.isLeaderWithFullDisk()) {
                 decide(proposal.id(), Outcome.DISK_FULL, 0, Bytes.EMPTY, null);
             } else if (inbox.hasRoomFor(proposal)) {
-                isAnyHeld |= !offer(proposal);
+                isAnyHeld |= !shedder.offer(proposal);
             } else {
                 isAnyHeld = true;
                 decide(proposal.id(), Outcome.OVERLOADED, 0, Bytes.EMPTY, null);
@@ -392,7 +376,7 @@ public final class PendingProposals {
 
     private static void match(
             Batch batch, List<LogEntry> entries, @Nullable RequestId[] waiting, List<RequestId> lost) {
-        long first = entries.get(0).index();
+        long first = entries.getFirst().index();
         while (!batch.isDecided() && batch.index() < first + waiting.length) {
             int at = (int) (batch.index() - first);
             RequestId request = batch.next();

@@ -48,7 +48,7 @@ final class ReadyWaiters {
                 checkLater(loops, isReady);
             }
         }
-        var unused = ready.whenComplete((result, failure) -> forget(ready));
+        var _ = ready.whenComplete((result, failure) -> forget(ready));
         return ready;
     }
 

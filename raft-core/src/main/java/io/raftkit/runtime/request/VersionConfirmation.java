@@ -42,7 +42,7 @@ final class VersionConfirmation {
             apply.schedule(settings.config().heartbeatInterval().toNanos(), this::begin);
             return;
         }
-        var unused = CompletableFuture.completedFuture(node.reads())
+        var _ = CompletableFuture.completedFuture(node.reads())
                 .thenCompose(PendingReads::catchUp)
                 .thenComposeAsync(any -> confirm(), apply::execute)
                 .whenCompleteAsync(

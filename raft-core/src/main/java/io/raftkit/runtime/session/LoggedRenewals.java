@@ -90,7 +90,7 @@ public final class LoggedRenewals {
         if (entries.isEmpty()) {
             return;
         }
-        long before = entries.get(0).index() - 1;
+        long before = entries.getFirst().index() - 1;
         if (before > lastIndex) { // the node has started with these entries
             skipTo(before);
         } else if (before < lastIndex) {

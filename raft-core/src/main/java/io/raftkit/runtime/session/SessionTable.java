@@ -122,36 +122,42 @@ final class SessionTable {
             Function<SessionRequest.Apply, Bytes> apply,
             LongConsumer ended) {
         boolean hasHistory = hasHistories(levels);
-        if (request instanceof SessionRequest.Apply command) {
-            Session session = heard(index, command.session(), command.answered());
-            if (session != null && command.ticket() != 0 && !hasHistory) {
-                // A ticket marks a PreparedCommand, but the feature level for those is not active. The proposing node
-                // relied on a configuration that was never committed.
-                return status(Status.TOO_EARLY);
+        return switch (request) {
+            case SessionRequest.Apply command -> {
+                Session session = heard(index, command.session(), command.answered());
+                if (session != null && command.ticket() != 0 && !hasHistory) {
+                    // A ticket marks a PreparedCommand, but the feature level for those is not active. The proposing
+                    // node relied on a configuration that was never committed.
+                    yield status(Status.TOO_EARLY);
+                }
+                yield decide(
+                        session,
+                        new Slot(command.sequence(), command.ticket(), hasHistory),
+                        () -> new SessionResponse(Status.DONE, apply.apply(command)).encode());
             }
-            return decide(
-                    session,
-                    new Slot(command.sequence(), command.ticket(), hasHistory),
-                    () -> new SessionResponse(Status.DONE, apply.apply(command)).encode());
-        } else if (request instanceof SessionRequest.Skip skip) {
-            return decide(
-                    heard(index, skip.session(), skip.answered()),
-                    new Slot(skip.sequence(), hasHistory ? skip.ticket() : 0, hasHistory),
-                    () -> History.SKIPPED);
-        } else if (request instanceof SessionRequest.Open open) {
-            return open(index, open);
-        } else if (request instanceof SessionRequest.KeepAlive alive) {
-            Session session = heard(index, alive.session(), alive.answered());
-            if (session != null && hasHistory && alive.keep() != 0) {
-                keepResults(session, alive);
+            case SessionRequest.Skip skip ->
+                decide(
+                        heard(index, skip.session(), skip.answered()),
+                        new Slot(skip.sequence(), hasHistory ? skip.ticket() : 0, hasHistory),
+                        () -> History.SKIPPED);
+            case SessionRequest.Open open -> open(index, open);
+            case SessionRequest.KeepAlive alive -> {
+                Session session = heard(index, alive.session(), alive.answered());
+                if (session != null && hasHistory && alive.keep() != 0) {
+                    keepResults(session, alive);
+                }
+                yield status(session == null ? Status.EXPIRED : Status.DONE);
             }
-            return status(session == null ? Status.EXPIRED : Status.DONE);
-        } else if (request instanceof SessionRequest.Close close) {
-            remove(close.session(), ended);
-        } else if (request instanceof SessionRequest.Expire expire) {
-            expire.sessions().stream().filter(this::isSilent).forEach(silent -> remove(silent.session(), ended));
-        }
-        return status(Status.DONE);
+            case SessionRequest.Close close -> {
+                remove(close.session(), ended);
+                yield status(Status.DONE);
+            }
+            case SessionRequest.Expire expire -> {
+                expire.sessions().stream().filter(this::isSilent).forEach(silent -> remove(silent.session(), ended));
+                yield status(Status.DONE);
+            }
+            case SessionRequest.Declare _ -> status(Status.DONE);
+        };
     }
 
     private static Bytes status(Status status) {

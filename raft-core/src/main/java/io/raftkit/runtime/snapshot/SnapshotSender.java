@@ -213,7 +213,7 @@ public final class SnapshotSender {
         if (now >= nextRequest) {
             LOG.info("{} takes a snapshot for another member: none in its store reaches entry {}", settings, index);
             nextRequest = Long.MAX_VALUE;
-            var unused = take.apply(index).whenComplete((taken, failure) -> {
+            var _ = take.apply(index).whenComplete((taken, failure) -> {
                 hasRequestFailed = failure != null;
                 if (failure instanceof StorageException) {
                     reporter.snapshotFailed(SnapshotProgress.Activity.SENDING, failure);

@@ -236,7 +236,7 @@ public final class StateHasher {
     }
 
     private void close(Capture capture) {
-        var unused = attempt(() -> {
+        var _ = attempt(() -> {
             capture.close();
             return capture;
         });

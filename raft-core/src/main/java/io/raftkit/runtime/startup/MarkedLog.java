@@ -82,8 +82,8 @@ public final class MarkedLog implements LogStore, RiskSource, Verifiable, InitFi
         }
         // No need to wait: writes are ordered, so these are durable before any later vote or entry, and if they fail,
         // so does the next write.
-        var unused = store.reset(LogId.ZERO);
-        unused = write(new LogWrite(HardState.INITIAL, LogWrite.NO_TRUNCATION, List.of()));
+        var _ = store.reset(LogId.ZERO);
+        var _ = write(new LogWrite(HardState.INITIAL, LogWrite.NO_TRUNCATION, List.of()));
         return new RecoveredLog.Scan(incarnation, LogId.ZERO).finish();
     }
 

@@ -200,7 +200,7 @@ public final class LeaderTimers {
         lanes.add(lane);
         isInFlight = true;
         long term = readyTerm;
-        var unused = send(timer.command())
+        var _ = send(timer.command())
                 .whenComplete((result, failure) -> loops.apply().execute(lifecycle.guard(() -> {
                     if (term == leadingTerm) {
                         decided(lane, timer, timeOfLog, failure);

@@ -21,8 +21,8 @@ public record Declaration(int version, List<MachineSchemas> parts) {
     MachineSchemas part(String name, boolean isFirst) {
         if (isFirst
                 && !parts.isEmpty()
-                && (name.isEmpty() || parts.get(0).name().isEmpty())) {
-            return parts.get(0);
+                && (name.isEmpty() || parts.getFirst().name().isEmpty())) {
+            return parts.getFirst();
         }
         return parts.stream()
                 .filter(part -> part.name().equals(name))

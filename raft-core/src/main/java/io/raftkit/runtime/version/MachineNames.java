@@ -28,9 +28,9 @@ public record MachineNames(int version, Set<String> first, Set<String> active, S
     /** The names that come with the schemas of typed state machines. */
     static MachineNames besideSchemas(Declaration schemas) {
         List<String> names = schemas.parts().stream().map(MachineSchemas::name).toList();
-        return names.isEmpty() || names.get(0).isEmpty()
+        return names.isEmpty() || names.getFirst().isEmpty()
                 ? NONE
-                : new MachineNames(schemas.version(), Set.of(names.get(0)), Set.copyOf(names), Set.of());
+                : new MachineNames(schemas.version(), Set.of(names.getFirst()), Set.copyOf(names), Set.of());
     }
 
     /** The names that {@code own} adds to this record while an application version is active; empty if none. */
@@ -39,9 +39,9 @@ public record MachineNames(int version, Set<String> first, Set<String> active, S
         List<String> gone = lackedBy(own).filter(own::isRemoved).toList();
         // A state machine that was omitted before the first record may return.
         Set<String> had = union(Set.copyOf(names), Set.copyOf(own.absentNames()));
-        return first.contains(names.get(0)) && active.containsAll(names) && gone.isEmpty()
+        return first.contains(names.getFirst()) && active.containsAll(names) && gone.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new MachineNames(activeVersion, Set.of(names.get(0)), had, Set.copyOf(gone)));
+                : Optional.of(new MachineNames(activeVersion, Set.of(names.getFirst()), had, Set.copyOf(gone)));
     }
 
     /** Why {@code own} would misread the data that was written under these names; empty if it would not. */
@@ -51,9 +51,10 @@ public record MachineNames(int version, Set<String> first, Set<String> active, S
         }
         // A state machine of a later version is an addition. Any other would already be in this record.
         List<String> names = own.namesActiveIn(version);
-        if (!first.contains(names.get(0))) {
+        if (!first.contains(names.getFirst())) {
             return Optional.of("the first state machine is " + String.join(" or ", new TreeSet<>(first))
-                    + " in the cluster's data, but " + names.get(0) + " on this server: the first must keep its name"
+                    + " in the cluster's data, but " + names.getFirst()
+                    + " on this server: the first must keep its name"
                     + " and stay the first. If all requests use names, StateMachines.restoredByName() accepts the"
                     + " change");
         }

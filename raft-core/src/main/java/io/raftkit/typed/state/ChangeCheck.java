@@ -39,47 +39,51 @@ final class ChangeCheck {
     private void compare(
             TypeAdapter adapter, Object value, Object previous, @Nullable Object initial, ReaderSchema readerSchema)
             throws IOException {
-        if (adapter instanceof RecordAdapter record) {
-            record.forKnownFields(
-                    value,
-                    initial,
-                    readerSchema,
-                    (i, name) -> check(
-                            record.parts().get(i),
-                            record.get(value, i),
-                            record.get(previous, i),
-                            record.get(initial, i),
-                            readerSchema.member(name)));
-        } else if (adapter instanceof MapAdapter map) {
-            for (MapKind.Changed entry : map.kind().changes(value, previous)) {
-                check(map.key(), entry.key(), null, null, readerSchema.keys());
-                check(map.content(), entry.value(), entry.previous(), null, readerSchema.content());
+        switch (adapter) {
+            case RecordAdapter record ->
+                record.forKnownFields(
+                        value,
+                        initial,
+                        readerSchema,
+                        (i, name) -> check(
+                                record.parts().get(i),
+                                record.get(value, i),
+                                record.get(previous, i),
+                                record.get(initial, i),
+                                readerSchema.member(name)));
+            case MapAdapter map -> {
+                for (MapKind.Changed entry : map.kind().changes(value, previous)) {
+                    check(map.key(), entry.key(), null, null, readerSchema.keys());
+                    check(map.content(), entry.value(), entry.previous(), null, readerSchema.content());
+                }
             }
-        } else if (adapter instanceof CollectionAdapter collection) {
-            CollectionAdapter.requireReadableDuplicates(value, readerSchema);
-            List<?> added = without(value, previous);
-            Iterator<?> replaced = without(previous, value).iterator();
-            for (Object element : added) {
+            case CollectionAdapter collection -> {
+                CollectionAdapter.requireReadableDuplicates(value, readerSchema);
+                List<?> added = without(value, previous);
+                Iterator<?> replaced = without(previous, value).iterator();
+                for (Object element : added) {
+                    check(
+                            collection.content(),
+                            element,
+                            replaced.hasNext() ? replaced.next() : null,
+                            null,
+                            readerSchema.content());
+                }
+            }
+            case OptionalAdapter optional ->
                 check(
-                        collection.content(),
-                        element,
-                        replaced.hasNext() ? replaced.next() : null,
+                        optional.content(),
+                        OptionalAdapter.unwrap(value),
+                        OptionalAdapter.unwrap(previous),
                         null,
-                        readerSchema.content());
+                        readerSchema);
+            case SealedAdapter union
+            when union.indexOf(value) == union.indexOf(previous) -> {
+                int index = union.indexOf(value);
+                String name = readerSchema.require(union.labels().get(index));
+                check(union.parts().get(index), value, previous, null, readerSchema.member(name));
             }
-        } else if (adapter instanceof OptionalAdapter optional) {
-            check(
-                    optional.content(),
-                    OptionalAdapter.unwrap(value),
-                    OptionalAdapter.unwrap(previous),
-                    null,
-                    readerSchema);
-        } else if (adapter instanceof SealedAdapter union && union.indexOf(value) == union.indexOf(previous)) {
-            int index = union.indexOf(value);
-            String name = readerSchema.require(union.labels().get(index));
-            check(union.parts().get(index), value, previous, null, readerSchema.member(name));
-        } else {
-            adapter.write(value, discarded, readerSchema);
+            case SealedAdapter _, TextAdapter _ -> adapter.write(value, discarded, readerSchema);
         }
     }
 

@@ -57,10 +57,10 @@ final class ConstructorCheck {
             return simple.parser().apply(simple.example().equals("0") ? "2" : simple.example());
         }
         if (adapter instanceof EnumAdapter choice && !choice.constants().isEmpty()) {
-            return choice.constants().get(0);
+            return choice.constants().getFirst();
         }
         if (adapter instanceof SealedAdapter) {
-            return example(adapter.parts().get(0), levels);
+            return example(adapter.parts().getFirst(), levels);
         }
         return adapter instanceof RecordAdapter record && levels > 0 ? exampleOf(record, levels - 1) : adapter.absent();
     }

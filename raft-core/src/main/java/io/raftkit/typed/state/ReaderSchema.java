@@ -60,7 +60,7 @@ interface ReaderSchema {
             if (label.since() > version) {
                 return null;
             }
-            return isEarlier && !label.aliases().isEmpty() ? label.aliases().get(0) : label.name();
+            return isEarlier && !label.aliases().isEmpty() ? label.aliases().getFirst() : label.name();
         }
     }
 }

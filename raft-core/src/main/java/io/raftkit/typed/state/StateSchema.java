@@ -30,34 +30,35 @@ final class StateSchema {
     }
 
     private Node describe(TypeAdapter adapter) {
-        if (adapter instanceof SimpleAdapter simple) {
-            return StateRules.scalar(simple.type());
-        }
-        if (adapter instanceof CollectionAdapter collection) {
-            Map<String, Part> parts = Map.of(StateRules.CONTENT, part(collection.content()));
-            return collection.isSet() ? new Node(Kind.SET, "Set", "", parts) : new Node(Kind.LIST, "List", "", parts);
-        }
-        if (adapter instanceof MapAdapter map) {
-            return new Node(
-                    Kind.MAP,
-                    "Map",
-                    "",
-                    Map.of(StateRules.CONTENT, part(map.content()), StateRules.KEY, part(map.key())));
-        }
-        if (adapter instanceof EnumAdapter choice) {
-            return new Node(Kind.ENUM, choice.type().getSimpleName(), "", named(choice.labels(), adapter));
-        }
-        if (adapter instanceof SealedAdapter union) {
-            return new Node(
-                    Kind.UNION,
-                    union.type().getSimpleName(),
-                    StateRules.TAG_FIELD + SealedAdapter.TAG,
-                    named(union.labels(), adapter));
-        }
-        RecordAdapter record = (RecordAdapter) adapter;
-        Map<String, Part> parts = named(record.labels(), adapter);
-        record.removed().forEach(name -> parts.putIfAbsent(name, Part.of(Role.IGNORED)));
-        return new Node(Kind.RECORD, record.type().getSimpleName(), "", parts);
+        return switch (adapter) {
+            case OptionalAdapter optional -> describe(optional.content());
+            case SimpleAdapter simple -> StateRules.scalar(simple.type());
+            case CollectionAdapter collection -> {
+                Map<String, Part> parts = Map.of(StateRules.CONTENT, part(collection.content()));
+                yield collection.isSet()
+                        ? new Node(Kind.SET, "Set", "", parts)
+                        : new Node(Kind.LIST, "List", "", parts);
+            }
+            case MapAdapter map ->
+                new Node(
+                        Kind.MAP,
+                        "Map",
+                        "",
+                        Map.of(StateRules.CONTENT, part(map.content()), StateRules.KEY, part(map.key())));
+            case EnumAdapter choice ->
+                new Node(Kind.ENUM, choice.type().getSimpleName(), "", named(choice.labels(), adapter));
+            case SealedAdapter union ->
+                new Node(
+                        Kind.UNION,
+                        union.type().getSimpleName(),
+                        StateRules.TAG_FIELD + SealedAdapter.TAG,
+                        named(union.labels(), adapter));
+            case RecordAdapter record -> {
+                Map<String, Part> parts = named(record.labels(), adapter);
+                record.removed().forEach(name -> parts.putIfAbsent(name, Part.of(Role.IGNORED)));
+                yield new Node(Kind.RECORD, record.type().getSimpleName(), "", parts);
+            }
+        };
     }
 
     private Part part(TypeAdapter adapter) {

@@ -24,21 +24,22 @@ final class ValueHash {
     long of(TypeAdapter type, @Nullable Object value) throws IOException {
         if (value == null) {
             return 0;
-        } else if (type instanceof OptionalAdapter optional) {
-            return of(optional.content(), OptionalAdapter.unwrap(value));
-        } else if (value instanceof Double || value instanceof Float) { // their text has changed with JDK 19
-            return pair(1, Double.doubleToLongBits(((Number) value).doubleValue()));
-        } else if (type instanceof TextAdapter simple) {
-            return ofText(simple.text(value, ReaderSchema.SELF));
-        } else if (type instanceof CollectionAdapter collection) {
-            return ofElements(collection, (Collection<?>) value);
-        } else if (type instanceof MapAdapter map) {
-            return ofEntries(map, value);
-        } else if (type instanceof SealedAdapter sealed) {
-            int i = sealed.indexOf(value);
-            return named(sealed.labels().get(i), sealed.parts().get(i), value);
         }
-        return (Long) nesting.descend(() -> ofFields((RecordAdapter) type, value));
+        return switch (type) {
+            case OptionalAdapter optional -> of(optional.content(), OptionalAdapter.unwrap(value));
+            // The text of these has changed with JDK 19.
+            case TextAdapter _
+            when value instanceof Double || value instanceof Float ->
+                pair(1, Double.doubleToLongBits(((Number) value).doubleValue()));
+            case TextAdapter simple -> ofText(simple.text(value, ReaderSchema.SELF));
+            case CollectionAdapter collection -> ofElements(collection, (Collection<?>) value);
+            case MapAdapter map -> ofEntries(map, value);
+            case SealedAdapter sealed -> {
+                int i = sealed.indexOf(value);
+                yield named(sealed.labels().get(i), sealed.parts().get(i), value);
+            }
+            case RecordAdapter record -> (Long) nesting.descend(() -> ofFields(record, value));
+        };
     }
 
     private long ofText(String text) {

@@ -76,7 +76,7 @@ class LateMessagesTest {
 
         cluster.millisUntil(() -> !node.gauges().isQuiet());
         for (int i = 0; i < 31; i++) {
-            var unused = cluster.hosts.node(leader, "g0").propose(Bytes.utf8("a"));
+            var _ = cluster.hosts.node(leader, "g0").propose(Bytes.utf8("a"));
             cluster.pass(100);
         }
 

@@ -279,7 +279,7 @@ class QuietGroupsTest {
     /** The writes keep the leader awake. A follower that gets no heartbeats would report that sooner. */
     private long millisOfWritesUntil(BooleanSupplier condition) {
         return cluster.millisUntil(() -> {
-            var unused = hosts.node(leader, "g0").propose(Bytes.utf8("a"));
+            var _ = hosts.node(leader, "g0").propose(Bytes.utf8("a"));
             return condition.getAsBoolean();
         });
     }

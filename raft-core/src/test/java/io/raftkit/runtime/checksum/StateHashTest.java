@@ -26,8 +26,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class StateHashTest {
-    /** JDK 17 prints this number with other digits than JDK 19 and later, so its lint would reject the literal. */
-    private static final double LARGE = Double.parseDouble("2e23");
+    /** JDK 17 prints this number with other digits than JDK 19 and later. */
+    private static final double LARGE = 2e23;
 
     record Sales(long sold, double revenue) {}
 

@@ -59,7 +59,7 @@ class PendingProposalsTest {
     }
 
     private void propose(Bytes request) {
-        var unused = proposals.open(request, true, Proposal.UNCHECKED, new PendingProposals.Result(() -> false));
+        var _ = proposals.open(request, true, Proposal.UNCHECKED, new PendingProposals.Result(() -> false));
     }
 
     @Test

@@ -64,7 +64,7 @@ class PendingReadsTest {
 
     /** Starts a read and hands it to the core. */
     private RequestId start(boolean mayUseLease) {
-        CompletableFuture<Bytes> unused = read(mayUseLease);
+        var _ = read(mayUseLease);
         return onlyElement(takeInputs());
     }
 
@@ -166,7 +166,7 @@ class PendingReadsTest {
 
     @Test
     void readAfterATimedOutBatchStartsANewBatch() {
-        CompletableFuture<Bytes> unused = read(false);
+        var _ = read(false);
         loop.runFor(RaftConfig.DEFAULTS.requestTimeout().toNanos());
         CompletableFuture<Bytes> next = read(false);
         takeInputs().forEach(id -> ready(id, 0));
@@ -178,11 +178,11 @@ class PendingReadsTest {
         Bytes large = Bytes.wrap(new byte[1 << 20]);
         assertThatExceptionOfType(OverloadedException.class).isThrownBy(() -> {
             for (long bytes = 0; bytes <= RaftConfig.DEFAULTS.maxPendingBytes(); bytes += large.length()) {
-                CompletableFuture<Bytes> unused = reads.read(large, false);
+                var _ = reads.read(large, false);
             }
         });
         takeInputs().forEach(id -> ready(id, 0));
-        CompletableFuture<Bytes> unused = reads.read(large, false);
+        var _ = reads.read(large, false);
         assertThat(takeInputs()).hasSize(1);
     }
 

@@ -117,7 +117,7 @@ class HistoryTest {
     void largestHistoriesShrinkWhenAllTogetherReachTheirLimit() {
         long modest = open();
         ask(modest, 1, Bytes.utf8("a"));
-        List<Long> large = LongStream.range(0, 70).mapToObj(unused -> open()).toList();
+        List<Long> large = LongStream.range(0, 70).mapToObj(_ -> open()).toList();
         large.forEach(session -> ask(session, 1, MEBIBYTE));
 
         assertThat(large.stream().filter(each -> ask(each, 1, Bytes.EMPTY).equals(SessionResponse.APPLIED_BEFORE)))

@@ -47,7 +47,7 @@ final class LiveDemo implements LiveCluster, AutoCloseable {
     LiveDemo(Path directory) {
         this.directory = directory;
         IDS.forEach(this::start);
-        var unused = client.scheduleAtFixedRate(this::write, 0, 1000 / WRITES_PER_SECOND, TimeUnit.MILLISECONDS);
+        var _ = client.scheduleAtFixedRate(this::write, 0, 1000 / WRITES_PER_SECOND, TimeUnit.MILLISECONDS);
     }
 
     private void start(String id) {
@@ -79,7 +79,7 @@ final class LiveDemo implements LiveCluster, AutoCloseable {
                 .filter(each -> !each.isCut() && each.node().health().isReady())
                 .findAny()
                 .ifPresent(each -> {
-                    var unused = each.node().propose(command);
+                    var _ = each.node().propose(command);
                 });
     }
 

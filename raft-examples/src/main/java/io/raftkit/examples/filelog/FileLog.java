@@ -250,7 +250,7 @@ public final class FileLog implements BlockingLog {
         record.rewind().putLong(8, synced).putInt(4, checksum(end, record));
         try {
             while (record.hasRemaining()) {
-                int unused = channel().write(record, end + record.position());
+                var _ = channel().write(record, end + record.position());
             }
         } catch (IOException e) {
             channel().truncate(end);

@@ -47,7 +47,7 @@ public final class JdbcLog implements BlockingLog, RiskSource {
         sql.claim(group, self);
         createIfNew();
         RecoveredLog.Scan log =
-                sql.list("SELECT * FROM raft_log_head", JdbcLog::head).get(0);
+                sql.list("SELECT * FROM raft_log_head", JdbcLog::head).getFirst();
         RecoveredLog recovered = sql.query("SELECT * FROM raft_log_entry ORDER BY log_index", rows -> {
             while (rows.next()) {
                 log.append(entry(rows, log.lastIndex() + 1));

@@ -140,7 +140,7 @@ public final class JdbcSnapshots implements SnapshotStore, CheckpointStore, Risk
     @Override
     public Bytes note() throws IOException {
         List<byte[]> notes = sql.list("SELECT content FROM raft_snapshot_note", row -> row.getBytes("content"));
-        return notes.isEmpty() ? Bytes.EMPTY : Bytes.wrap(notes.get(0));
+        return notes.isEmpty() ? Bytes.EMPTY : Bytes.wrap(notes.getFirst());
     }
 
     @Override

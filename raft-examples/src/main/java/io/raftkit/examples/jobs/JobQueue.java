@@ -80,17 +80,16 @@ public class JobQueue extends DeclaredStateMachine<Command, Query, Answer, JobQu
         long now = context.timestamp();
         // A counter, or the index of the entry, would repeat after the restore of a backup.
         long id = Math.max(state().lastId() + 1, now * 1000);
-        if (command instanceof Submit submit) {
-            return done(state().enqueue(id, submit.job()));
-        } else if (command instanceof Take take) {
-            return take(id, now + take.timeoutMillis());
-        } else if (command instanceof Finish finish) {
-            Ticket ticket = state().running().get(finish.ticket());
-            return ticket == null ? new Ignored() : done(state().end(ticket, id, ticket.job() + " is finished"));
-        } else if (command instanceof Expire expire) {
-            return expire(expire, id, now);
-        }
-        return acknowledge(((Acknowledge) command).upTo());
+        return switch (command) {
+            case Submit(String job) -> done(state().enqueue(id, job));
+            case Take take -> take(id, now + take.timeoutMillis());
+            case Finish finish -> {
+                Ticket ticket = state().running().get(finish.ticket());
+                yield ticket == null ? new Ignored() : done(state().end(ticket, id, ticket.job() + " is finished"));
+            }
+            case Expire expire -> expire(expire, id, now);
+            case Acknowledge acknowledge -> acknowledge(acknowledge.upTo());
+        };
     }
 
     private Answer take(long id, long deadline) {

@@ -25,11 +25,11 @@ public final class JobsDemo {
     static void run(Consumer<String> out) {
         CompletableFuture<Message> received = new CompletableFuture<>();
         OutboxSender sender =
-                new OutboxSender(messages -> CompletableFuture.completedFuture(received.complete(messages.get(0))));
+                new OutboxSender(messages -> CompletableFuture.completedFuture(received.complete(messages.getFirst())));
         ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
         try (RaftNode node = start(sender);
                 var client = Jobs.PROTOCOL.client(node)) {
-            var unused = thread.scheduleWithFixedDelay(() -> sender.poll(node, thread), 0, 100, TimeUnit.MILLISECONDS);
+            var _ = thread.scheduleWithFixedDelay(() -> sender.poll(node, thread), 0, 100, TimeUnit.MILLISECONDS);
             client.propose(new Submit("resize")).join();
             client.propose(new Take(300)).join();
             out.accept("the outside system hears: " + received.join().text());

@@ -70,7 +70,7 @@ public final class OutboxSender implements NodeListener {
         if (messages.isEmpty()) {
             return CompletableFuture.completedFuture(Bytes.EMPTY);
         }
-        long last = messages.get(messages.size() - 1).id();
+        long last = messages.getLast().id();
         Bytes acknowledge = Jobs.PROTOCOL.command(new Acknowledge(last));
         return receiver.send(messages).thenCompose(stored -> node.propose(acknowledge));
     }

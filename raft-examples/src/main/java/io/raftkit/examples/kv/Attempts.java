@@ -65,7 +65,7 @@ final class Attempts {
         long tenth = limit.toNanos() / 10;
         // The timer is set on the result of handle(), which never fails. So any outcome cancels the timer, which would
         // otherwise keep these objects in memory.
-        var unused = attempts.outcome
+        var _ = attempts.outcome
                 .handle((result, failure) -> true)
                 .completeOnTimeout(false, 9 * tenth, TimeUnit.NANOSECONDS)
                 .thenRun(() -> {
@@ -119,7 +119,7 @@ final class Attempts {
             attempt = CompletableFuture.failedFuture(e);
         }
         latest = attempt;
-        var unused = attempt.whenComplete(this::settle);
+        var _ = attempt.whenComplete(this::settle);
     }
 
     private void settle(@Nullable Bytes result, @Nullable Throwable failure) {

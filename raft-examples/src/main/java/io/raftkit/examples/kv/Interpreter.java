@@ -47,22 +47,16 @@ final class Interpreter {
             return Bytes.EMPTY;
         }
         String key = Commands.key(command);
-        switch (kind) {
+        return switch (kind) {
             case Commands.SET -> {
                 long version = state.put(key, Commands.value(command), 0);
-                return version == 0 ? Bytes.EMPTY : new Written(Written.Outcome.DONE, version).encode();
+                yield version == 0 ? Bytes.EMPTY : new Written(Written.Outcome.DONE, version).encode();
             }
-            case Commands.DELETE -> {
-                return Bytes.wrap(state.remove(key) ? YES : NO);
-            }
-            case Commands.COMPARE_AND_SET -> {
-                return Commands.result(compareAndSet(key, Commands.value(command), state));
-            }
-            case Commands.WRITE -> {
-                return once(Write.decode(key, Commands.value(command)), command, state);
-            }
+            case Commands.DELETE -> Bytes.wrap(state.remove(key) ? YES : NO);
+            case Commands.COMPARE_AND_SET -> Commands.result(compareAndSet(key, Commands.value(command), state));
+            case Commands.WRITE -> once(Write.decode(key, Commands.value(command)), command, state);
             default -> throw new IllegalArgumentException("unknown command " + kind);
-        }
+        };
     }
 
     /** Performs a write, unless a result is stored for its id, or it has an id and no more results can be stored. */

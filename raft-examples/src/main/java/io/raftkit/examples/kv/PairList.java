@@ -49,7 +49,7 @@ public final class PairList implements AutoCloseable {
     public void close() {
         if (!isComplete) {
             isComplete = true;
-            var unused = others.apply(Queries.endList(number));
+            var _ = others.apply(Queries.endList(number));
         }
     }
 }

@@ -61,9 +61,9 @@ final class SessionWrites {
         return Session.open(node).handle((opened, failure) -> {
             if (opened != null) {
                 use(CompletableFuture.completedFuture(opened));
-                var unused = opened.ended().thenRun(() -> use(null));
+                var _ = opened.ended().thenRun(() -> use(null));
             } else if (!(failure instanceof NodeStoppedException)) {
-                var unused = CompletableFuture.runAsync(
+                var _ = CompletableFuture.runAsync(
                         this::openAgain, CompletableFuture.delayedExecutor(PAUSE_SECONDS, TimeUnit.SECONDS));
             }
             return opened;
@@ -71,7 +71,7 @@ final class SessionWrites {
     }
 
     private void openAgain() {
-        var unused = open();
+        var _ = open();
     }
 
     private synchronized void use(@Nullable CompletableFuture<@Nullable Session> next) {

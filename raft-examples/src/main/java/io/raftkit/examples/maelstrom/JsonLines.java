@@ -48,9 +48,7 @@ final class JsonLines implements AutoCloseable {
     }
 
     private static Thread thread(String name, Runnable task) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
+        return Thread.ofPlatform().name(name).daemon().unstarted(task);
     }
 
     /** Passes messages of this type to {@code subscriber}; returns false if the type already has a subscriber. */

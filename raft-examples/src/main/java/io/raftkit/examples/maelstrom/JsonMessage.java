@@ -1,12 +1,11 @@
 package io.raftkit.examples.maelstrom;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * One message in Maelstrom's envelope: {@code {"src": "c1", "dest": "n1", "body": {"type": "read", ..}}}.
@@ -22,11 +21,11 @@ record JsonMessage(String src, String dest, ObjectNode body) {
     static Optional<JsonMessage> parse(byte[] text) {
         try {
             JsonNode line = JSON.readTree(text);
-            return line != null && line.path("body") instanceof ObjectNode body
+            return line.path("body") instanceof ObjectNode body
                     ? Optional.of(new JsonMessage(
-                            line.path("src").asText(), line.path("dest").asText(), body))
+                            line.path("src").asString(""), line.path("dest").asString(""), body))
                     : Optional.empty();
-        } catch (IOException e) {
+        } catch (JacksonException e) {
             return Optional.empty();
         }
     }
@@ -36,17 +35,13 @@ record JsonMessage(String src, String dest, ObjectNode body) {
     }
 
     String type() {
-        return body.path("type").asText();
+        return body.path("type").asString("");
     }
 
     /** The encoded message with a line feed. */
     byte[] toBytes() {
         ObjectNode line = JSON.createObjectNode().put("src", src).put("dest", dest);
         line.set("body", body);
-        try {
-            return (JSON.writeValueAsString(line) + "\n").getBytes(StandardCharsets.UTF_8);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot encode the message as JSON", e);
-        }
+        return (JSON.writeValueAsString(line) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -1,14 +1,14 @@
 package io.raftkit.examples.maelstrom;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkit.examples.kv.Commands;
 import io.raftkit.examples.kv.ReplicatedKeyValues;
 import io.raftkit.model.Bytes;
 import java.util.concurrent.CompletableFuture;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The requests of Maelstrom's {@code lin-kv} workload. Keys and values are any JSON; the order of members in an object
@@ -16,8 +16,9 @@ import java.util.concurrent.CompletableFuture;
  */
 final class LinKv {
     /** Sorts the members of objects, so that equal values have equal bytes. */
-    private static final ObjectMapper CANONICAL =
-            new ObjectMapper().configure(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS, true);
+    private static final ObjectMapper CANONICAL = JsonMapper.builder()
+            .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
+            .build();
 
     private final ReplicatedKeyValues store;
 
@@ -28,7 +29,7 @@ final class LinKv {
     /** Completes with the body of the answer, or fails with an exception for {@link RpcError#of}. */
     CompletableFuture<ObjectNode> answer(ObjectNode request) {
         try {
-            return switch (request.path("type").asText()) {
+            return switch (request.path("type").asString("")) {
                 case "read" -> read(key(request));
                 case "write" ->
                     store.set(key(request), bytes(request, "value")).thenApply(done -> JsonMessage.body("write_ok"));
@@ -78,18 +79,10 @@ final class LinKv {
         if (value == null) {
             throw new RpcError(RpcError.MALFORMED_REQUEST, "there is no \"" + member + "\" in the request");
         }
-        try {
-            return Bytes.utf8(CANONICAL.writeValueAsString(CANONICAL.treeToValue(value, Object.class)));
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot encode a key or value as JSON", e);
-        }
+        return Bytes.utf8(CANONICAL.writeValueAsString(CANONICAL.treeToValue(value, Object.class)));
     }
 
     private static JsonNode parse(Bytes value) {
-        try {
-            return CANONICAL.readTree(value.toUtf8());
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a stored value is not valid JSON", e);
-        }
+        return CANONICAL.readTree(value.toUtf8());
     }
 }

@@ -1,7 +1,5 @@
 package io.raftkit.examples.maelstrom;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkit.RaftNode;
 import io.raftkit.examples.kv.KeyValueStore;
 import io.raftkit.examples.kv.ReplicatedKeyValues;
@@ -21,6 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A node of a Maelstrom test. The request {@code init} names the node and its cluster, and starts the Raft node. */
 final class MaelstromNode implements AutoCloseable {
@@ -62,7 +62,7 @@ final class MaelstromNode implements AutoCloseable {
             // Do not answer a reply, or a Raft message that arrived before the transport started.
             return;
         }
-        var unused = answer(request).whenComplete((body, failure) -> reply(request, body, failure));
+        var _ = answer(request).whenComplete((body, failure) -> reply(request, body, failure));
     }
 
     private CompletableFuture<ObjectNode> answer(JsonMessage request) {
@@ -96,10 +96,10 @@ final class MaelstromNode implements AutoCloseable {
         if (node != null || closed) {
             throw new RpcError(RpcError.MALFORMED_REQUEST, "this node was initialized before");
         }
-        NodeId self = NodeId.of(body.path("node_id").asText());
+        NodeId self = NodeId.of(body.path("node_id").asString(""));
         List<Endpoint> members = new ArrayList<>();
         for (JsonNode id : body.path("node_ids")) {
-            members.add(new Endpoint(NodeId.of(id.asText()), "stdio:" + id.asText()));
+            members.add(new Endpoint(NodeId.of(id.asString("")), "stdio:" + id.asString("")));
         }
         RaftNode created = RaftNode.builder()
                 .autoInit()

@@ -1,6 +1,5 @@
 package io.raftkit.examples.maelstrom;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkit.codec.MalformedMessageException;
 import io.raftkit.codec.MessageCodec;
 import io.raftkit.error.TransportException;
@@ -18,6 +17,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A transport over standard input and output. Another process forwards the lines between the nodes:
@@ -108,10 +108,10 @@ final class StdioTransport implements Transport {
     private boolean isOfThisCluster(JsonMessage line) {
         Local self = local;
         String own = cluster.toString();
-        String other = line.body().path("cluster").asText();
+        String other = line.body().path("cluster").asString("");
         String unknown = ClusterId.NONE.toString();
         return self != null
-                && line.body().path("group").asText().equals(self.group().value())
+                && line.body().path("group").asString("").equals(self.group().value())
                 && (own.equals(other) || own.equals(unknown) || other.equals(unknown));
     }
 

@@ -15,7 +15,7 @@ public final class CounterAdministrator {
     private CounterAdministrator() {}
 
     /** Prints the members afterwards. */
-    public static void main(String[] arguments) {
+    static void main(String[] arguments) {
         TlsOptions tls = TlsOptions.pem(Path.of("admin.crt"), Path.of("admin.key"), Path.of("ca.crt"));
         ClientOptions options = ClientOptions.DEFAULTS.tls("admin", tls).token(arguments[0]);
         Member joining = Member.joining(Endpoint.parse(arguments[1]), Suffrage.LEARNER); // until it has caught up
@@ -24,7 +24,7 @@ public final class CounterAdministrator {
         try (RaftClient client = RaftClient.connect(options, servers)) {
             RemoteAdministration administration = client.administration();
             administration.changeMembers(now -> now.with(joining)).join();
-            System.out.println(administration.status().join().configuration().members());
+            IO.println(administration.status().join().configuration().members());
         }
     }
 }

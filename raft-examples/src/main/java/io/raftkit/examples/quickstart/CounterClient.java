@@ -13,12 +13,12 @@ public final class CounterClient {
     private CounterClient() {}
 
     /** Prints the sum before and after. */
-    public static void main(String[] servers) {
+    static void main(String[] servers) {
         try (RaftClient client = RaftClient.connect(servers)) {
             Bytes before = client.query(Bytes.EMPTY, Consistency.LINEARIZABLE).join();
             Session session = Session.open(client).join(); // keep it for the life of the client
             Bytes after = add(client, session, "42");
-            System.out.println("the sum was " + before.toUtf8() + " and is " + after.toUtf8());
+            IO.println("the sum was " + before.toUtf8() + " and is " + after.toUtf8());
         }
     }
 

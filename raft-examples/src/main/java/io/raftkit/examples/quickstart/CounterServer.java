@@ -7,7 +7,7 @@ public final class CounterServer {
     private CounterServer() {}
 
     /** Takes its id, members, directory and ports as flags, and runs until the process is stopped. */
-    public static void main(String[] flags) throws InterruptedException {
+    static void main(String[] flags) throws InterruptedException {
         RaftServer.builder().stateMachine(new Counter()).run(flags);
     }
 }

@@ -1,4 +1,4 @@
-/** The counter of the README: in one process, as a server, and with its clients. */
+/** A replicated counter: in one process, as a server, and with its clients. */
 @NullMarked
 package io.raftkit.examples.quickstart;
 

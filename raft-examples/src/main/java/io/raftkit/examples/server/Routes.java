@@ -99,8 +99,7 @@ final class Routes implements RequestHandler {
             HttpResponse page = HttpResponse.text(query.etags() ? Listing.withTags(pairs) : Listing.of(pairs));
             return pairs.isEmpty()
                     ? page
-                    : page.with(
-                            "Link", query.linkAfter(pairs.get(pairs.size() - 1).key()));
+                    : page.with("Link", query.linkAfter(pairs.getLast().key()));
         });
     }
 

@@ -57,7 +57,7 @@ public final class ShardsCommand implements Callable<Integer> {
             use(directory);
             if (stays) {
                 print("the live page is at http://" + address(2 * HOSTS) + "/ui");
-                servers.get(0).await();
+                servers.getFirst().await();
             }
             return 0;
         } finally {

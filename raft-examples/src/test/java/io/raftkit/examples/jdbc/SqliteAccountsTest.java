@@ -9,7 +9,7 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;
 
 @Tag("full")
-@Tag("system")
+@Tag("runbooks")
 public class SqliteAccountsTest extends DurableStateMachineContract {
     private static final List<String> NAMES = List.of("bank", "ada", "bob", "eve");
 

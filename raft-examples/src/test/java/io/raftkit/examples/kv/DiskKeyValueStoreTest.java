@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.mapdb.Serializer;
 
 @Tag("full")
-@Tag("system")
+@Tag("runbooks")
 class DiskKeyValueStoreTest extends DurableStateMachineContract {
     @Override
     protected DurableStateMachine open(Path directory) {

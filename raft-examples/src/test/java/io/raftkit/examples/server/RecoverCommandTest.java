@@ -2,8 +2,6 @@ package io.raftkit.examples.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkit.examples.Main;
 import io.raftkit.model.NodeId;
 import io.raftkit.server.setup.ServerDirectory;
@@ -17,6 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 @Tag("full")
 class RecoverCommandTest {
@@ -65,7 +65,7 @@ class RecoverCommandTest {
         assertThat(run("--data", first.toString(), "--json", "--yes")).isZero();
         JsonNode both =
                 new ObjectMapper().readTree(printed.toString().lines().toList().toString());
-        assertThat(both.findValuesAsText("recovered")).containsExactly("false", "true");
+        assertThat(both.findValuesAsString("recovered")).containsExactly("false", "true");
         assertThat(both.at("/0/survivors/0/lastIndex").asInt()).isEqualTo(9);
     }
 

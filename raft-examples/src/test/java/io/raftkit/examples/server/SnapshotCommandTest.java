@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkit.examples.Main;
 import io.raftkit.examples.kv.KeyValueStore;
 import io.raftkit.examples.kv.Queries;
@@ -37,6 +35,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 @Tag("full")
 class SnapshotCommandTest {
@@ -124,7 +124,7 @@ class SnapshotCommandTest {
         JsonNode json = new ObjectMapper().readTree(printed.toString());
         assertThat(json.path("index").asInt()).isEqualTo(20);
         assertThat(json.path("sizeBytes").asInt()).isEqualTo(SIZE);
-        assertThat(json.path("done").asText()).endsWith(file);
+        assertThat(json.path("done").asString()).endsWith(file);
     }
 
     @Test

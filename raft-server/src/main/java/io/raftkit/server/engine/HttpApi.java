@@ -117,7 +117,7 @@ public final class HttpApi implements AutoCloseable {
             HttpAuthorizer authorizer,
             Function<String, CompletableFuture<HttpResponse>> probes) {
         served = new Served(routes, authorizer, probes);
-        var unused = group.next().scheduleWithFixedDelay(limits::expire, 1, 1, TimeUnit.SECONDS);
+        var _ = group.next().scheduleWithFixedDelay(limits::expire, 1, 1, TimeUnit.SECONDS);
         listening.config().setAutoRead(true);
     }
 
@@ -144,12 +144,12 @@ public final class HttpApi implements AutoCloseable {
         CompletableFuture<Void> drained = new CompletableFuture<>();
         group.execute(() -> {
             limits.isStopping = true;
-            var unused = listening.close();
+            var _ = listening.close();
             // Wait in a separate task, so that connections that were just accepted are added to "open" first.
             group.execute(() -> {
-                var unusedToo = open.newCloseFuture().addListener(closed -> drained.complete(null));
+                var _ = open.newCloseFuture().addListener(closed -> drained.complete(null));
             });
-            var unusedAgain = group.scheduleWithFixedDelay(this::closeSilent, 0, QUIET_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = group.scheduleWithFixedDelay(this::closeSilent, 0, QUIET_MILLIS, TimeUnit.MILLISECONDS);
         });
         return drained;
     }

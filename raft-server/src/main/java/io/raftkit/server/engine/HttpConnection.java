@@ -344,7 +344,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         endWait();
         EventLoop loop = channel.eventLoop();
         if (isProbe()) {
-            var unused = probes.apply(request.rawPath()).thenAccept(response -> onLoop(loop, () -> answer(response)));
+            var _ = probes.apply(request.rawPath()).thenAccept(response -> onLoop(loop, () -> answer(response)));
             return;
         }
         boolean isOfApplication = authorizer.isOfApplication(request);
@@ -361,7 +361,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         body = new ByteArrayOutputStream(0);
         LongAnswers.Share memory = limits.longAnswers.open(address(), isOfApplication);
         share = memory;
-        var unused = admitted.caller
+        var _ = admitted.caller
                 .call(() -> HttpRules.decoded(complete, routes, plain -> authorizer.route(routes, plain, origin)))
                 .thenApply(response -> memory.admit(asked, response))
                 .thenAccept(response -> onLoop(loop, () -> admitted.answer(response)));
@@ -481,7 +481,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     private void sendRest() {
         HttpResponse.Rest following = rest;
         if (following != null) {
-            var unused = CompletableFuture.completedFuture(following)
+            var _ = CompletableFuture.completedFuture(following)
                     .thenCompose(HttpResponse.Rest::next) // an exception from next() fails the future
                     .whenComplete((part, failure) -> onLoop(channel.eventLoop(), () -> sendRest(part, failure)));
         }

@@ -34,7 +34,7 @@ final class HttpsDetector extends ByteToMessageDecoder {
         // Send the refusal only once. The connection stays open until the client or the idle timeout closes it.
         if (!isRefused) {
             isRefused = true;
-            var unused = ctx.writeAndFlush(Unpooled.copiedBuffer(REFUSAL, StandardCharsets.US_ASCII));
+            var _ = ctx.writeAndFlush(Unpooled.copiedBuffer(REFUSAL, StandardCharsets.US_ASCII));
         }
     }
 }

@@ -82,7 +82,7 @@ public final class GroupRoutes {
                 .flatMap(id -> others.passOn(id, request).stream())
                 .map(answer -> answer.thenApply(each -> each.status() == HttpResponse.OK && first.complete(each)))
                 .toArray(CompletableFuture<?>[]::new);
-        var unused = CompletableFuture.allOf(asked).thenRun(() -> first.complete(view.absent(group)));
+        var _ = CompletableFuture.allOf(asked).thenRun(() -> first.complete(view.absent(group)));
         return first;
     }
 

@@ -74,7 +74,7 @@ public final class HostHealth {
             }
         });
         if (!starting.isEmpty()) {
-            var unused = timer.schedule(() -> catchUpOn(timer), CHECK_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = timer.schedule(() -> catchUpOn(timer), CHECK_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -88,7 +88,7 @@ public final class HostView implements HostListener {
     Endpoint resolve(String text) {
         if (text.contains("=")) {
             Endpoint endpoint = Endpoint.parse(text);
-            var unused = Addresses.parse(endpoint.address()); // throws if the address is malformed
+            var _ = Addresses.parse(endpoint.address()); // throws if the address is malformed
             return endpoint;
         }
         NodeId id = NodeId.of(text);

@@ -39,7 +39,8 @@ record HostsOverHttp(HostView view, OtherServers others, HostOperations operatio
      */
     private static final int MAX_LOOKS_FOR_ADDRESS = 30;
 
-    private static final Executor NEXT_LOOK = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
+    private static final Executor NEXT_LOOK =
+            CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, Runnable::run);
 
     @Override
     public Set<NodeId> known() {

@@ -25,7 +25,7 @@ final class JobRoutes {
     private static final String FACTS = "facts";
 
     /** If a step finishes between two polls, its outcome is kept this long for the next poll. */
-    private static final Executor FORGETTING = CompletableFuture.delayedExecutor(1, TimeUnit.MINUTES);
+    private static final Executor FORGETTING = CompletableFuture.delayedExecutor(1, TimeUnit.MINUTES, Runnable::run);
 
     private record Attempt(String name, NodeId host, Step step) {}
 
@@ -66,7 +66,7 @@ final class JobRoutes {
         return GroupChanges.orAccepted(run.copy(), "the step continues: repeat the request")
                 .thenApply(answer -> {
                     if (answer.status() == HttpResponse.ACCEPTED) {
-                        var unused = run.thenRunAsync(() -> unanswered.remove(attempt, run), FORGETTING);
+                        var _ = run.thenRunAsync(() -> unanswered.remove(attempt, run), FORGETTING);
                     } else {
                         unanswered.remove(attempt, run);
                     }

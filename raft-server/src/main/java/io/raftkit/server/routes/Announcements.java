@@ -60,7 +60,7 @@ public final class Announcements {
 
     private void expire(NodeId id) {
         node.get().ifPresent(administration -> {
-            var unused = administration.status().thenAccept(status -> expire(id, status, administration));
+            var _ = administration.status().thenAccept(status -> expire(id, status, administration));
         });
     }
 
@@ -72,7 +72,7 @@ public final class Announcements {
         }
         if (status.isLeader()) {
             LOG.warn("removing node {}, which has not connected within {} min", id, VALIDITY.toMinutes());
-            var unused = administration.changeMembership(now.without(id), status.configurationIndex());
+            var _ = administration.changeMembership(now.without(id), status.configurationIndex());
         }
         timer.apply(RETRY).execute(() -> expire(id));
     }

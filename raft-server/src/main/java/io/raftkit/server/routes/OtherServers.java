@@ -12,6 +12,7 @@ import io.raftkit.server.setup.ClusterNode;
 import io.raftkit.server.setup.ServerPlan;
 import io.raftkit.transport.netty.HostPort;
 import io.raftkit.transport.netty.tls.HttpsTrust;
+import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.http.HttpClient;
@@ -24,6 +25,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -35,10 +38,10 @@ import org.jspecify.annotations.Nullable;
  * connect. A request is forwarded only once: the other server answers or refuses it.
  *
  * <p>A server that serves plain HTTP still uses HTTPS to reach servers that require it. A token goes to another
- * machine in the clear only if the network is trusted. Like all connections between members, these are direct: the JVM's web proxy must not get
- * tokens.
+ * machine in the clear only if the network is trusted. Like all connections between members, these are
+ * direct: the JVM's web proxy must not get tokens.
  */
-public final class OtherServers {
+public final class OtherServers implements AutoCloseable {
     /** How an HTTPS port refuses plain HTTP, without reading the request. */
     public static final String NEEDS_HTTPS = Phrase.NEEDS_HTTPS + "\n";
 
@@ -54,6 +57,8 @@ public final class OtherServers {
     private static final String PASSED_ON = "Raftkit-Passed-On";
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(2);
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(12);
+    private static final Executor OWN_THREAD =
+            task -> Thread.ofPlatform().name("raftkit-http-forward").daemon().start(task);
 
     private final Map<NodeId, HostPort> listed;
     private final Map<NodeId, HostPort> defaults;
@@ -146,12 +151,18 @@ public final class OtherServers {
             return Optional.ofNullable(secure.computeIfAbsent(
                     key, absent -> trust.get().map(LazyClient::new).orElse(null)));
         }
+
+        synchronized void close() {
+            plain.close();
+            secure.values().forEach(LazyClient::close);
+        }
     }
 
     /** Creates its HTTP client only on first use, because the client starts a thread. */
     private static final class LazyClient {
         private final @Nullable HttpsTrust https;
         private @Nullable HttpClient client;
+        private boolean isClosed;
 
         LazyClient(@Nullable HttpsTrust https) {
             this.https = https;
@@ -166,7 +177,27 @@ public final class OtherServers {
             return "https://";
         }
 
-        synchronized HttpClient get() {
+        /** Blocks until the answer has arrived. */
+        HttpResponse exchange(java.net.http.HttpRequest request) {
+            try {
+                var answer = get().send(request, BodyHandlers.ofByteArray());
+                return new HttpResponse(answer.statusCode(), headers(answer.headers()), Bytes.wrap(answer.body()));
+            } catch (IOException | InterruptedException e) {
+                throw new CompletionException(e);
+            }
+        }
+
+        synchronized void close() {
+            isClosed = true;
+            if (client != null) {
+                client.shutdownNow();
+            }
+        }
+
+        private synchronized HttpClient get() throws IOException {
+            if (isClosed) {
+                throw new IOException("the server is closed");
+            }
             if (client == null) {
                 HttpClient.Builder builder = HttpClient.newBuilder()
                         .version(HttpClient.Version.HTTP_1_1)
@@ -221,7 +252,7 @@ public final class OtherServers {
 
     /** Looks the name up on a thread of its own, because a silent name server must not block the event loop. */
     private CompletableFuture<HttpResponse> sendByIp(NodeId to, HostPort address, HttpRequest request) {
-        return CompletableFuture.supplyAsync(() -> Addresses.resolve(address), OtherServers::startLookup)
+        return CompletableFuture.supplyAsync(() -> Addresses.resolve(address), OWN_THREAD)
                 .completeOnTimeout(address.toSocketAddress(), ANSWER_LIMIT.toNanos(), TimeUnit.NANOSECONDS)
                 .thenCompose(found -> {
                     if (found.isUnresolved()) {
@@ -232,12 +263,6 @@ public final class OtherServers {
                     HostPort dialled = new HostPort(found.getAddress().getHostAddress(), address.port());
                     return send(new Target(to, address, dialled), request);
                 });
-    }
-
-    private static void startLookup(Runnable lookup) {
-        Thread thread = new Thread(lookup, "raftkit-http-lookup");
-        thread.setDaemon(true);
-        thread.start();
     }
 
     private CompletableFuture<HttpResponse> send(Target to, HttpRequest request) {
@@ -270,15 +295,19 @@ public final class OtherServers {
         if (token != null) {
             copy.header("Authorization", token);
         }
-        return client.get()
-                .sendAsync(copy.build(), BodyHandlers.ofByteArray())
-                .thenApply(answer ->
-                        new HttpResponse(answer.statusCode(), headers(answer.headers()), Bytes.wrap(answer.body())))
+        // Not by sendAsync, whose futures complete only in the common pool, which the application may occupy.
+        return CompletableFuture.supplyAsync(() -> client.exchange(copy.build()), OWN_THREAD)
                 .exceptionally(failure -> HttpResponse.problem(
                         HttpResponse.UNAVAILABLE,
                         "node " + to.id + " does not answer at " + scheme + to.address
                                 + (request.method().equals("GET") ? "" : "; the request may or may not take effect")
                                 + tlsProblem(failure)));
+    }
+
+    /** Ends the connections and the pending requests, also those of the views from {@link #below}. */
+    @Override
+    public void close() {
+        clients.close();
     }
 
     /** Explains a failure of TLS; empty for other failures. */

@@ -89,7 +89,7 @@ public final class GivenSettings {
         put(Settings.CONFIG, config);
         Settings.OF_NODE.differences(config, RaftConfig.DEFAULTS).forEach(this::replace);
         try {
-            var unused = config();
+            var _ = config();
         } catch (IllegalArgumentException contradiction) {
             Settings.OF_NODE.settings().forEach(this::replace);
         }

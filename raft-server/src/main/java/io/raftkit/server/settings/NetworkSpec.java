@@ -49,7 +49,7 @@ public record NetworkSpec(
             peers.requireAllowed(self.id(), self.clients());
             // Mark the setting as read, so that it is not reported as having no effect. The client options already
             // contain it.
-            var unused = given.find(Settings.ADVERTISE);
+            var _ = given.find(Settings.ADVERTISE);
         }
         boolean joins = plan.joins() && !given.has(Settings.GROUPS);
         return new NetworkSpec(

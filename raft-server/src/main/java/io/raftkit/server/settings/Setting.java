@@ -50,7 +50,7 @@ public record Setting<T>(
     /** Validates each value as it is parsed, so that the error can name the flag or property that gave it. */
     Setting<T> checkedBy(Function<T, ?> use) {
         return as(value -> {
-            var unused = use.apply(value);
+            var _ = use.apply(value);
             return value;
         });
     }

@@ -119,7 +119,7 @@ public record BackupDirectory(Path path) {
     }
 
     private static Optional<Matcher> lastLine(List<String> lines) {
-        return Optional.of(LAST_LINE.matcher(lines.isEmpty() ? "" : lines.get(lines.size() - 1)))
+        return Optional.of(LAST_LINE.matcher(lines.isEmpty() ? "" : lines.getLast()))
                 .filter(Matcher::matches);
     }
 
@@ -151,7 +151,7 @@ public record BackupDirectory(Path path) {
         }
         int count = lines.size() - 2;
         if (count < 0
-                || !lines.get(0).equals(HEADER)
+                || !lines.getFirst().equals(HEADER)
                 || lastLine(lines)
                         .filter(last -> last.group("count").equals(String.valueOf(count)))
                         .isEmpty()) {

@@ -1,7 +1,5 @@
 package io.raftkit.server.setup;
 
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
 import io.raftkit.transport.netty.HostPort;
@@ -93,16 +91,8 @@ public record ClusterFile(Path path, List<ClusterNode> nodes, Set<NodeId> withou
             return Json.readObject(Files.readAllBytes(path)).orElseGet(HashMap::new);
         } catch (NoSuchFileException e) {
             throw BadInputException.causedBy(e, "there is no cluster file {}: name one with {clusterFile}", path);
-        } catch (JsonProcessingException e) {
-            JsonLocation where = e.getLocation();
-            String place = where == null ? "" : " line " + where.getLineNr() + " column " + where.getColumnNr();
-            // Drop Jackson's suffix "(start marker at ...)", which has a placeholder instead of the file's name.
-            String problem = e.getOriginalMessage()
-                    .lines()
-                    .findFirst()
-                    .orElse("malformed")
-                    .replaceAll(" \\(start marker at .*", "");
-            throw new BadInputException(path + place + " is not valid JSON: " + problem, e);
+        } catch (Json.MalformedException e) {
+            throw new BadInputException(path + e.place() + " is not valid JSON: " + e.getMessage(), e);
         } catch (IOException e) {
             throw new BadInputException("cannot read the cluster file " + path + ": " + e.getMessage(), e);
         }

@@ -31,17 +31,13 @@ public final class ErrorText {
     }
 
     private static String reason(FileSystemException e) {
-        if (e instanceof NoSuchFileException) {
-            return "there is no such file";
-        } else if (e instanceof AccessDeniedException) {
-            return "this user may not read or write it";
-        } else if (e instanceof FileAlreadyExistsException) {
-            return "it exists already";
-        } else if (e instanceof DirectoryNotEmptyException) {
-            return "the directory is not empty";
-        } else if (e instanceof NotDirectoryException) {
-            return "it is not a directory";
-        }
-        return e.getReason() == null ? e.getClass().getSimpleName() : e.getReason();
+        return switch (e) {
+            case NoSuchFileException _ -> "there is no such file";
+            case AccessDeniedException _ -> "this user may not read or write it";
+            case FileAlreadyExistsException _ -> "it exists already";
+            case DirectoryNotEmptyException _ -> "the directory is not empty";
+            case NotDirectoryException _ -> "it is not a directory";
+            default -> e.getReason() == null ? e.getClass().getSimpleName() : e.getReason();
+        };
     }
 }

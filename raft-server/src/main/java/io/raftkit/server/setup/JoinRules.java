@@ -54,7 +54,7 @@ public record JoinRules(List<byte[]> tokens, boolean isTokenNeeded, boolean isAn
 
             @Override
             public Bytes proof(Member self) {
-                return tokens.isEmpty() ? Bytes.EMPTY : Bytes.wrap(sign(tokens.get(0), self));
+                return tokens.isEmpty() ? Bytes.EMPTY : Bytes.wrap(sign(tokens.getFirst(), self));
             }
         };
     }

@@ -65,7 +65,7 @@ public record OwnerFile(String server, String machine, String application) {
     static OwnerFile in(Path directory) throws IOException {
         List<String> lines = Files.readAllLines(directory.resolve(NAME));
         return new OwnerFile(
-                lines.isEmpty() ? "" : lines.get(0),
+                lines.isEmpty() ? "" : lines.getFirst(),
                 value(lines, MACHINE).orElse(EXAMPLE),
                 value(lines, APPLICATION).orElse(""));
     }

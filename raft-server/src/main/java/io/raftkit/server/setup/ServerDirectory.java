@@ -329,7 +329,7 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
                         "{} contains files of another program, such as '{}': name an empty or new directory"
                                 + " with {directory}",
                         path,
-                        Endpoint.printable(foreign.get(0)));
+                        Endpoint.printable(foreign.getFirst()));
             }
         }
     }

@@ -483,7 +483,7 @@ class HttpConnectionTest {
                 queries.add(query);
                 return query.thenApply(answer -> HttpResponse.text("answered"));
             };
-            var unused = cluster.leader().query(Bytes.EMPTY).thenRun(() -> cluster.pass(Duration.ofMillis(30)));
+            var _ = cluster.leader().query(Bytes.EMPTY).thenRun(() -> cluster.pass(Duration.ofMillis(30)));
             for (int i = 0; i < 2; i++) {
                 channel.finishAndReleaseAll();
                 channel = connect(Access.open());

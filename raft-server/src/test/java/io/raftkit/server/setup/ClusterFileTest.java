@@ -68,7 +68,7 @@ class ClusterFileTest {
                 "{} | names no nodes",
                 "[] | names no nodes",
                 "{} {} | line 1 column",
-                "{'1': {'id': 1, 'addr': ':1'}, '1': {'id': 1, 'addr': ':2'}} | Duplicate field '1'",
+                "{'1': {'id': 1, 'addr': ':1'}, '1': {'id': 1, 'addr': ':2'}} | Duplicate Object property",
                 "{'one': {'id': 1, 'addr': ':1'}} | node one: 'id' must be 'one' like its key, not 1",
                 "{'01': {'id': 1, 'addr': ':1'}} | node 01: 'id' must be '01'",
                 "{'a b': {'id': 'a b', 'addr': ':1'}} | node a b: a node id is",

@@ -41,7 +41,7 @@ final class CurrentSession implements AutoCloseable {
     @Override
     public synchronized void close() {
         if (latest != null) {
-            var unused = latest.thenAccept(Session::close);
+            var _ = latest.thenAccept(Session::close);
         }
     }
 }

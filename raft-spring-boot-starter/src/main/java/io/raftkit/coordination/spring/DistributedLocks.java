@@ -35,7 +35,7 @@ final class DistributedLocks implements LockRegistry<DistributedLock> {
     private void expire(Held held, long nanos) {
         CompletableFuture<Held> timer = new CompletableFuture<>();
         cancel(timers.put(held, timer));
-        var unused = timer.completeOnTimeout(held, nanos, TimeUnit.NANOSECONDS).thenRun(() -> {
+        var _ = timer.completeOnTimeout(held, nanos, TimeUnit.NANOSECONDS).thenRun(() -> {
             if (timers.remove(held, timer)) {
                 held.close();
             }

@@ -57,9 +57,7 @@ final class FailureWatch implements DestructionAwareBeanPostProcessor, Applicati
         if (failure != null) {
             watched.put(name, failure);
             if (!isPolling.getAndSet(true)) {
-                Thread thread = new Thread(this::poll, "raftkit-liveness");
-                thread.setDaemon(true);
-                thread.start();
+                Thread.ofPlatform().name("raftkit-liveness").daemon().start(this::poll);
             }
         }
         return bean;
@@ -72,20 +70,16 @@ final class FailureWatch implements DestructionAwareBeanPostProcessor, Applicati
 
     private static @Nullable Supplier<Optional<Throwable>> failureOf(Object bean) {
         try {
-            if (bean instanceof RaftServer server) {
-                return server::failure;
-            } else if (bean instanceof RaftNode node) {
-                return node::failure;
-            } else if (bean instanceof RaftHost host) {
-                return host::failure;
-            } else if (bean instanceof RaftClient client) {
-                return endOf(client);
-            } else if (bean instanceof ClusterLink link) {
-                return link.client().map(FailureWatch::endOf).orElse(null);
-            }
-            return bean instanceof Coordination coordination ? coordination.server()::failure : null;
-            // There is nothing to watch: the bean is a Coordination without a server, or a mock.
-        } catch (RuntimeException e) {
+            return switch (bean) {
+                case RaftServer server -> server::failure;
+                case RaftNode node -> node::failure;
+                case RaftHost host -> host::failure;
+                case RaftClient client -> endOf(client);
+                case ClusterLink link -> link.client().map(FailureWatch::endOf).orElse(null);
+                case Coordination coordination -> coordination.server()::failure;
+                default -> null;
+            };
+        } catch (RuntimeException e) { // the bean is a Coordination without a server, or a mock
             LOG.debug("liveness does not depend on a {}", bean.getClass().getName(), e);
             return null;
         }

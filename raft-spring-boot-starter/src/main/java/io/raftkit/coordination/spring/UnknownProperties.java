@@ -72,7 +72,7 @@ final class UnknownProperties {
         int wrongLetters = Math.min(2, first.length() / 4); // short names resemble each other by chance
         return same.isEmpty()
                 ? !fields(known, first, wrongLetters).isEmpty()
-                : isMisspelt(name.subName(1), same.get(0).getType());
+                : isMisspelt(name.subName(1), same.getFirst().getType());
     }
 
     private static List<Field> fields(Class<?> type, String name, int distance) {

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Every flipped bit is detected. */
 @Tag("full")
+@Tag("stores")
 class BitFlipTest {
     private static final int SEGMENT_BYTES = 1 << 14;
     private static final int FLIPS_OF_FILES = 500;

@@ -237,6 +237,7 @@ class CrashPointsTest {
 
     @Test
     @Tag("full")
+    @Tag("stores")
     void afterACrashAtAnyByteTheLogIsInTheStateBeforeOrAfterTheWrite() {
         int opened = 0;
         for (Point point : points) {

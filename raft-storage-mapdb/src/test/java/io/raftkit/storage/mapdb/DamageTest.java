@@ -61,6 +61,7 @@ class DamageTest {
 
     @Test
     @Tag("full")
+    @Tag("stores")
     void aFlippedByteAnywhereInASealedSegmentIsRefused() {
         Harness log = new Harness(directory, 1024);
         log.appendDurably(1, 1, 20);

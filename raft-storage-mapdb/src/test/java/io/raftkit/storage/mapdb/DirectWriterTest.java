@@ -84,6 +84,7 @@ class DirectWriterTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
     @Tag("full")
+    @Tag("stores")
     void writesAnywhere(long seed) throws IOException {
         Random random = new Random(seed);
         random.nextBytes(expected);

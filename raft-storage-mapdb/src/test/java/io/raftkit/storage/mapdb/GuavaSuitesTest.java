@@ -57,6 +57,7 @@ class GuavaSuitesTest {
 
     @TestFactory
     @Tag("full")
+    @Tag("stores")
     Stream<DynamicTest> aSortedMapIsAConcurrentNavigableMap() {
         return partsOf(ConcurrentNavigableMapTestSuiteBuilder.using(new TestStringSortedMapGenerator() {
                     @Override

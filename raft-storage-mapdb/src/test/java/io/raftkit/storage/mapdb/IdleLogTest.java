@@ -35,7 +35,7 @@ class IdleLogTest {
 
     private void append(LogStore log, long from, long to) {
         for (long index = from; index <= to; index++) {
-            var unused = log.write(LogWrite.append(Harness.entries(1, index, index)));
+            var _ = log.write(LogWrite.append(Harness.entries(1, index, index)));
             host.loop.runAll();
         }
     }

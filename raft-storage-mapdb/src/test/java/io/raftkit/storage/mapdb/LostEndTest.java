@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * torn write, as long as any part of the second batch can be recognised.
  */
 @Tag("full")
+@Tag("stores")
 class LostEndTest {
     private static final int SECTOR = 512;
 

@@ -189,20 +189,18 @@ final class MapComparison {
     }
 
     private String show(@Nullable Object result) {
-        if (result instanceof Map<?, ?> map) {
-            return show(map.entrySet());
-        } else if (result instanceof Map.Entry<?, ?> entry) {
-            return show(entry.getKey()) + "=" + show(entry.getValue());
-        } else if (result instanceof Collection<?> collection) {
-            List<String> elements = new ArrayList<>();
-            collection.forEach(element -> elements.add(show(element)));
-            return (isSorted ? elements : elements.stream().sorted().toList()).toString();
-        } else if (result instanceof Date date) {
-            return date.toInstant().toString();
-        }
-        return result != null && result.getClass().isArray()
-                ? Arrays.toString(Sample.elements(result))
-                : String.valueOf(result);
+        return switch (result) {
+            case null -> "null";
+            case Map<?, ?> map -> show(map.entrySet());
+            case Map.Entry<?, ?> entry -> show(entry.getKey()) + "=" + show(entry.getValue());
+            case Collection<?> collection -> {
+                List<String> elements = new ArrayList<>();
+                collection.forEach(element -> elements.add(show(element)));
+                yield (isSorted ? elements : elements.stream().sorted().toList()).toString();
+            }
+            case Date date -> date.toInstant().toString();
+            default -> result.getClass().isArray() ? Arrays.toString(Sample.elements(result)) : result.toString();
+        };
     }
 
     /** A method with its arguments. The same seed gives copies of them. */
@@ -370,26 +368,29 @@ final class MapComparison {
         }
 
         private @Nullable Object consume(@Nullable Object result) {
-            if (result instanceof Iterator<?> iterator && !name.equals("spliterator")) {
-                while (iterator.hasNext()) {
-                    Object element = iterator.next();
-                    int number = see(element);
-                    if (number % 8 == 0) {
-                        iterator.remove();
-                    } else if (number % 8 == 1 && element instanceof Map.Entry) {
-                        see(((Map.Entry<Object, Object>) element)
-                                .setValue(values.objects().apply(number % VALUES)));
+            return switch (result) {
+                case Iterator<?> iterator
+                when !name.equals("spliterator") -> {
+                    while (iterator.hasNext()) {
+                        Object element = iterator.next();
+                        int number = see(element);
+                        if (number % 8 == 0) {
+                            iterator.remove();
+                        } else if (number % 8 == 1 && element instanceof Map.Entry) {
+                            see(((Map.Entry<Object, Object>) element)
+                                    .setValue(values.objects().apply(number % VALUES)));
+                        }
                     }
+                    yield null;
                 }
-                return null;
-            } else if (result instanceof Spliterator<?> spliterator) {
-                return StreamSupport.stream(spliterator, false).toList();
-            } else if (result instanceof Stream<?> stream) {
-                return stream.sequential().toList();
-            } else if (result instanceof Comparator) {
-                return Integer.signum(((Comparator<Object>) result).compare(key(source), key(source)));
-            }
-            return name.equals("toArray") && result instanceof Object[] array ? Arrays.asList(array) : result;
+                case Spliterator<?> spliterator ->
+                    StreamSupport.stream(spliterator, false).toList();
+                case Stream<?> stream -> stream.sequential().toList();
+                case Comparator<?> order ->
+                    Integer.signum(((Comparator<Object>) order).compare(key(source), key(source)));
+                case Object[] array when name.equals("toArray") -> Arrays.asList(array);
+                case null, default -> result;
+            };
         }
     }
 }

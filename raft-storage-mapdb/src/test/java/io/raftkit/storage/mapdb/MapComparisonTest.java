@@ -78,6 +78,7 @@ class MapComparisonTest {
     @ParameterizedTest
     @EnumSource
     @Tag("full")
+    @Tag("stores")
     void everyMethodWorksWithValuesThatLackEquals(Kind kind) throws IOException {
         assertThat(compare(kind, Sample.TEXT, Sample.WITHOUT_EQUALS, 3).neverCompared())
                 .isSubsetOf(
@@ -89,6 +90,7 @@ class MapComparisonTest {
     }
 
     @Tag("full")
+    @Tag("stores")
     @ParameterizedTest
     @MethodSource("io.raftkit.storage.mapdb.Sample#shipped")
     void everySerializerWorksOrIsRefused(Sample sample) throws IOException {

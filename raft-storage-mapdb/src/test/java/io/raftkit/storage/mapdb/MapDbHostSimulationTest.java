@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
  * -Draftkit.from=1000 -Draftkit.hostSeeds=100}.
  */
 @Tag("full")
+@Tag("stores")
 class MapDbHostSimulationTest {
     private static final int SEGMENT_BYTES = 4096;
 

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Tag;
 
 /** The contract of log stores, with small segments. */
 @Tag("full")
+@Tag("stores")
 class MapDbLogStoreContractTest extends DurableLogStoreContract {
     @Override
     protected LogStore open(Path directory) {

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Tag;
 
 /** The contract of shared logs, with small segments. */
 @Tag("full")
+@Tag("stores")
 class MapDbSharedLogContractTest extends DurableSharedLogContract {
     @Override
     protected SharedLog openShared(Path directory) {

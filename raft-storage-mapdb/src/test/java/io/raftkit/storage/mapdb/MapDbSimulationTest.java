@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
  * {@code -Draftkit.from=1000 -Draftkit.seeds=100}.
  */
 @Tag("full")
+@Tag("stores")
 class MapDbSimulationTest {
     /** Opens a log with small segments. */
     static LogStore open(Path directory) {

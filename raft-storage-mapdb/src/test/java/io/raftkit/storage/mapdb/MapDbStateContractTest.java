@@ -11,6 +11,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("full")
+@Tag("stores")
 class MapDbStateContractTest extends DurableStateMachineContract {
     @Override
     protected DurableStateMachine open(Path directory) {

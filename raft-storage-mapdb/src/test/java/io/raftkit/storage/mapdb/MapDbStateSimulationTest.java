@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Timeout;
  * -Draftkit.from=1000 -Draftkit.seeds=100}.
  */
 @Tag("full")
+@Tag("stores")
 class MapDbStateSimulationTest {
     static Bytes anyCommand(RandomGenerator random) {
         return Bytes.utf8("word" + random.nextInt(30) + (random.nextInt(4) == 0 ? "" : " " + random.nextInt()));

@@ -27,6 +27,7 @@ import org.mapdb.DB;
 import org.mapdb.Serializer;
 
 @Tag("full")
+@Tag("stores")
 class MapDbStateTest {
     private static final int CACHE_BYTES = 1 << 18;
     private static final int FLIPS = 1_500;

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("full")
+@Tag("stores")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "FaultyDisk needs file keys to follow renamed files")
 class ModelTest {
     private static final int SEEDS = 300;

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 
 /** The contract of log stores, with segments so small that its workloads reuse them. */
 @Tag("full")
+@Tag("stores")
 class ReusedSegmentsContractTest extends DurableLogStoreContract {
     private static final AtomicInteger REUSED = new AtomicInteger();
 

@@ -13,7 +13,7 @@ class Search {
     void mapDbLog() throws InterruptedException {
         FreshSeeds.search("mapDbLog", 6, seed -> {
             Simulation nodes = Simulation.of(seed).log(MapDbSimulationTest::open);
-            var unused = (seed % 3 == 0 ? nodes.durableStateMachine(LastCommand::new) : nodes).run();
+            var _ = (seed % 3 == 0 ? nodes.durableStateMachine(LastCommand::new) : nodes).run();
         });
     }
 

@@ -29,8 +29,8 @@ class SharedDamageTest {
     private void writeAndClose() {
         View idle = disk.start().create(IDLE);
         View busy = disk.create(BUSY);
-        var unused = idle.append(entries(1, 4, 100));
-        var unusedToo = busy.append(entries(1, 5, 100));
+        var _ = idle.append(entries(1, 4, 100));
+        var _ = busy.append(entries(1, 5, 100));
         disk.loop.runAll();
         disk.appendDurably(busy, 6, 8);
         disk.log().close();
@@ -39,6 +39,7 @@ class SharedDamageTest {
 
     @Test
     @Tag("full")
+    @Tag("stores")
     void aFlippedBitIsReportedOrHarmless() {
         writeAndClose();
         Map<String, Bytes> intact = Harness.content(disk.directory);

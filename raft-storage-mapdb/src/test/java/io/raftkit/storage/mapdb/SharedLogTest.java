@@ -105,7 +105,7 @@ class SharedLogTest {
         });
         large.appendDurably(idle, 1, 2);
         long before = heard.get(heard.size() - 1);
-        var unused = large.create(BUSY).append(entries(1, 17, 1 << 20));
+        var _ = large.create(BUSY).append(entries(1, 17, 1 << 20));
         large.loop.runAll();
         large.appendDurably(idle, 3, 3);
         assertThat(heard).endsWith(before - (16 << 20));
@@ -124,7 +124,7 @@ class SharedLogTest {
         View idle = disk.start().create(IDLE);
         View busy = disk.create(BUSY);
         for (int i = 1; i <= 20; i++) {
-            var unused = busy.append(entries(i, i, 5000));
+            var _ = busy.append(entries(i, i, 5000));
             disk.appendDurably(idle, i, i);
         }
         read.set(0);
@@ -195,7 +195,7 @@ class SharedLogTest {
         View busy = disk.create(BUSY);
         duringRead.add(() -> {
             for (long index = 1; disk.oldest() == 1; index++) {
-                var unused = busy.append(entries(index, index, 10_000));
+                var _ = busy.append(entries(index, index, 10_000));
                 busy.store().compact(new LogId(1, index));
                 disk.loop.runAll();
             }

@@ -91,6 +91,7 @@ class SharedModelTest {
 
     @Test
     @Tag("full")
+    @Tag("stores")
     void replicasAreWhatListsWouldHoldWithManySeeds() {
         play(Integer.getInteger("raftkit.from", 3), Integer.getInteger("raftkit.seeds", 60));
     }
@@ -220,7 +221,7 @@ class SharedModelTest {
         } else if (choice < 96) {
             Version now = model.current();
             LogId base = new LogId(now.idAt(now.last()).term() + 1, 1 + random.nextLong(now.last() + 10));
-            var unused = model.expect(new Version(now.hardState(), base, List.of()), store.reset(base));
+            var _ = model.expect(new Version(now.hardState(), base, List.of()), store.reset(base));
             model.compacted = base.index();
         } else if (choice < 99) {
             disk.files.limit(Long.MAX_VALUE);
@@ -256,7 +257,7 @@ class SharedModelTest {
             model.versions.add(new Version(hardState, now.base(), List.copyOf(all)));
         }
         all.addAll(added);
-        var unused = model.expect(
+        var _ = model.expect(
                 new Version(hardState == null ? now.hardState() : hardState, now.base(), all),
                 store.write(new LogWrite(hardState, kept, added)));
     }

@@ -58,9 +58,9 @@ class SharedSpaceTest {
 
     private View createIdle(int count) {
         View idle = disk.create(IDLE);
-        var unused = idle.store().write(new LogWrite(VOTE, LogWrite.NO_TRUNCATION, List.of()));
+        var _ = idle.store().write(new LogWrite(VOTE, LogWrite.NO_TRUNCATION, List.of()));
         entries(1, count, 100).forEach(entry -> {
-            var unusedToo = idle.append(List.of(entry));
+            var _ = idle.append(List.of(entry));
         });
         disk.loop.runAll();
         return idle;
@@ -88,6 +88,7 @@ class SharedSpaceTest {
 
     @Test
     @Tag("full")
+    @Tag("stores")
     void aPowerCutAtAnyStepOfCopyingAReplicaLargerThanASegmentLosesNothingAndRevivesNothing() {
         boolean isCut = true;
         for (int cut = 0; isCut; cut++) {
@@ -134,7 +135,7 @@ class SharedSpaceTest {
     void copyingEndsIfEntriesFitSoBadlyThatItGainsNothing() {
         View idle = disk.start().create(IDLE);
         for (LogEntry entry : entries(1, 30, 3500)) {
-            var unused = idle.append(List.of(entry));
+            var _ = idle.append(List.of(entry));
             for (int tasks = 0; disk.loop.runNext(); tasks++) {
                 assertThat(tasks).isLessThan(200);
             }
@@ -194,7 +195,7 @@ class SharedSpaceTest {
             assertThat(waiting).isNotDone();
 
             if (resets) {
-                var unused = busy.store().reset(new LogId(2, 500));
+                var _ = busy.store().reset(new LogId(2, 500));
                 busy.store().compact(new LogId(2, 500));
             } else {
                 busy.store().compact(new LogId(1, 400));
@@ -214,7 +215,7 @@ class SharedSpaceTest {
         View idle = createIdle(10);
         View busy = disk.create(BUSY);
         entries(1, 200, 300).forEach(entry -> {
-            var unused = busy.append(List.of(entry));
+            var _ = busy.append(List.of(entry));
         });
         disk.loop.runAll();
         CompletableFuture<Void> waiting = idle.append(entries(11, 40, 100));
@@ -229,7 +230,7 @@ class SharedSpaceTest {
     @Test
     void aFullDiskIsReportedAlthoughADamagedEntryPinsIt() {
         disk.start().files.limit(6L * SEGMENT + SMALL_FILES);
-        var unused = disk.create(IDLE).append(entries(1, 1, 1000));
+        var _ = disk.create(IDLE).append(entries(1, 1, 1000));
         disk.loop.runAll();
         disk.files.flip(disk.segments().get(0), 8 * 1000);
         View busy = disk.create(BUSY);
@@ -251,7 +252,7 @@ class SharedSpaceTest {
         DiskNews news = new DiskNews();
         disk.start().log().create(IDLE);
         View idle = disk.open(IDLE, news);
-        var unused = idle.append(entries(1, 1, 1000));
+        var _ = idle.append(entries(1, 1, 1000));
         disk.loop.runAll();
         disk.files.flip(disk.segments().get(0), 8 * 1000);
         View busy = disk.create(BUSY);

@@ -27,6 +27,7 @@ import org.mapdb.serializer.SerializerCompressionWrapper;
 
 /** A commit merges the leaves of sorted maps that have become sparse. */
 @Tag("full")
+@Tag("stores")
 class SparseLeavesTest {
     private static final int KEPT = 1_000;
 

@@ -24,6 +24,7 @@ import org.mapdb.Serializer;
 
 /** The files and snapshots of a state follow its live data, whatever has happened to it. */
 @Tag("full")
+@Tag("stores")
 @Execution(ExecutionMode.CONCURRENT)
 class StateBoundsTest {
     private static final int KIB = 1 << 10;

@@ -20,7 +20,6 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.mapdb.CC;
 import org.mapdb.Serializer;
 import org.mapdb.Store;
 
@@ -93,20 +92,6 @@ class StateFormatTest {
         }
     }
 
-    /** Release 0.9.0 needs the count to commit the state below feature level 2. */
-    @Test
-    void theValuesOutsideTheirLeavesAreCounted() throws IOException {
-        try (MapDbState state = open(directory)) {
-            Store store = state.db().getStore();
-            fill(state, 10, 10_000);
-            commit(state);
-            assertThat(store.get(CC.RECID_MAX_RESERVED, Serializer.LONG)).isEqualTo(10);
-            map(state).clear();
-            commit(state);
-            assertThat(store.get(CC.RECID_MAX_RESERVED, Serializer.LONG)).isNull();
-        }
-    }
-
     @Test
     void aMigrationTakesStepsAndEndsWithTheSpaceOfTheLiveData() throws IOException {
         byte[] halfway;
@@ -140,6 +125,7 @@ class StateFormatTest {
 
     /** MapDB's index has further blocks after 126,000 ids, and holds records of up to five bytes itself. */
     @Tag("full")
+    @Tag("stores")
     @Test
     void aMigrationFindsRecordsInEachBlockOfTheIndex() throws IOException {
         long[] ids = new long[270_000];
@@ -160,6 +146,7 @@ class StateFormatTest {
 
     /** The commits migrate an old state, add more than the heap may hold, and shorten it. */
     @Tag("full")
+    @Tag("stores")
     @Test
     void eachPowerCutLeavesTheLastCommitOrTheOneBefore() throws IOException {
         int[] sizes = {0, 3, 4, 12, 1, 2};

@@ -68,6 +68,7 @@ class StateModelTest {
     }
 
     @Tag("full")
+    @Tag("stores")
     @ParameterizedTest
     @MethodSource("seeds")
     void collectionsKeepTheirEntries(int seed) throws IOException {

@@ -108,7 +108,7 @@ class SurveyTest {
         log.loop.runAll();
         Path segment = log.segments().get(0);
         int start = Harness.tail(segment);
-        var unused = log.store().reset(new LogId(1, beyond));
+        var _ = log.store().reset(new LogId(1, beyond));
         log.loop.runAll();
         log.appendDurably(1, beyond + 1, beyond + 2);
         log.close();

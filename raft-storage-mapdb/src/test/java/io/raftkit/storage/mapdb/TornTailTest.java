@@ -48,6 +48,7 @@ class TornTailTest {
 
     @Test
     @Tag("full")
+    @Tag("stores")
     void aBatchTornAtAnyByteIsRemovedAndTheLogContinues() {
         for (int length = start; length < end; length++) {
             tear(length, start);

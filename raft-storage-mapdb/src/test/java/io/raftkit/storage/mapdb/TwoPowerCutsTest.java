@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** Cuts the power at each change of a log that reuses segments, and again during the recovery or soon after it. */
 @Tag("full")
+@Tag("stores")
 class TwoPowerCutsTest {
     private static final int FIRST_CUTS = 110;
     private static final int SECOND_CUTS = 26;

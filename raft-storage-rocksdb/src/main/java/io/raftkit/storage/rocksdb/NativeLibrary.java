@@ -1,5 +1,6 @@
 package io.raftkit.storage.rocksdb;
 
+import io.raftkit.libraries.Library;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,11 +40,11 @@ final class NativeLibrary {
             }
             isLoaded = true;
         } catch (IOException | RuntimeException | UnsatisfiedLinkError e) {
-            throw new IllegalStateException(
-                    "RocksDB's native library cannot be loaded from " + parent + " (" + e + "): set " + VARIABLE
-                            + " to a writable directory whose files may be executed, or use MapDbState on a platform"
-                            + " that RocksDB does not support",
-                    e);
+            String reason = Library.explainDenial(e, "rocksdbjni")
+                    .map(denial -> "because " + denial)
+                    .orElse("from " + parent + " (" + e + "): set " + VARIABLE + " to a writable directory whose files"
+                            + " may be executed, or use MapDbState on a platform that RocksDB does not support");
+            throw new IllegalStateException("RocksDB's native library cannot be loaded " + reason, e);
         }
     }
 }

@@ -294,7 +294,7 @@ final class Store implements ColumnFamily.Source, Closeable {
         List<Transaction> parts = ended(written, number);
         Transaction merged = Transaction.merge(parts);
         changeTransactions(all -> {
-            int place = all.indexOf(parts.get(parts.size() - 1));
+            int place = all.indexOf(parts.getLast());
             all.removeAll(parts);
             all.add(place, merged);
         });

@@ -20,9 +20,9 @@ final class Transaction {
     /** Combines transactions that no longer change, given oldest first, into one with the number of the last. */
     static Transaction merge(List<Transaction> ended) {
         if (ended.size() == 1) {
-            return ended.get(0);
+            return ended.getFirst();
         }
-        Transaction merged = new Transaction(ended.get(ended.size() - 1).number);
+        Transaction merged = new Transaction(ended.getLast().number);
         for (Transaction each : ended) {
             each.families.forEach((name, changes) -> changes.forEach((key, value) -> merged.change(name, key, value)));
         }

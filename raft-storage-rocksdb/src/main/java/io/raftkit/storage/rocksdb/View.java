@@ -40,7 +40,7 @@ record View(List<Transaction> transactions, Database database, Database.@Nullabl
 
     /** The first entries of a span: {@code limit} of them, or fewer if the span ends or they reach 1 MiB. */
     Page page(String family, Span span, int limit) {
-        Changes open = version == null ? transactions.get(0).families().get(family) : null;
+        Changes open = version == null ? transactions.getFirst().families().get(family) : null;
         if (open == null) {
             return read(family, span, limit, end -> {});
         }

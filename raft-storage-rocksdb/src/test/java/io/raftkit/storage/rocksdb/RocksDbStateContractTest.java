@@ -10,6 +10,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @Tag("full")
+@Tag("stores")
 @Execution(ExecutionMode.CONCURRENT)
 class RocksDbStateContractTest extends DurableStateMachineContract {
     @Override

@@ -2,7 +2,6 @@ package io.raftkit.cli.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import io.raftkit.RaftNode;
@@ -33,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
 
 /** The commands with {@code --client}, for a program that is not the example server. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
@@ -158,7 +158,7 @@ class ClientAccessIT {
                 .startsWith("NODE  ROLE ")
                 .contains("CONNECTED TO");
         JsonNode views = Cluster.JSON.readTree(succeed("status --json"));
-        assertThat(views.findValuesAsText("role")).hasSize(3).containsOnlyOnce("leader");
+        assertThat(views.findValuesAsString("role")).hasSize(3).containsOnlyOnce("leader");
         assertThat(succeed("member list").lines()).hasSize(4).anyMatch(line -> line.endsWith("voter     leader"));
 
         ClientPort closed = ports.set(2, ports.get(1)); // which then says that it is n2

@@ -1,7 +1,5 @@
 package io.raftkit.examples.demo;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkit.fixtures.Eventually;
 import io.raftkit.testkit.contract.LoopbackPorts;
 import java.io.IOException;
@@ -17,6 +15,8 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Chromium without a window, steered by Debian's {@code chromedriver} (W3C WebDriver). */
 final class Browser implements AutoCloseable {
@@ -58,7 +58,7 @@ final class Browser implements AutoCloseable {
         Eventually.holds("chromedriver", browser::isReady);
         browser.session = browser.send("POST", "/session", Map.of("capabilities", wanted))
                 .get("sessionId")
-                .asText();
+                .asString();
         return browser;
     }
 
@@ -79,7 +79,7 @@ final class Browser implements AutoCloseable {
     private String element(String selector) {
         JsonNode found =
                 send("POST", "/session/" + session + "/element", Map.of("using", "css selector", "value", selector));
-        return "/session/" + session + "/element/" + found.elements().next().asText();
+        return "/session/" + session + "/element/" + found.iterator().next().asString();
     }
 
     /** The value of a JavaScript expression. */
@@ -92,7 +92,7 @@ final class Browser implements AutoCloseable {
 
     void screenshot(Path file) throws IOException {
         String image =
-                send("GET", "/session/" + session + "/screenshot", Map.of()).asText();
+                send("GET", "/session/" + session + "/screenshot", Map.of()).asString();
         Files.createDirectories(file.toAbsolutePath().getParent());
         Files.write(file, Base64.getDecoder().decode(image));
     }

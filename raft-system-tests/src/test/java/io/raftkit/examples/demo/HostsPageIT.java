@@ -69,11 +69,11 @@ class HostsPageIT {
     private static String data(Browser browser, String selector, String attribute) {
         return browser.read("[...document.querySelectorAll('" + selector + "')].map(each => each.dataset." + attribute
                         + ").join()")
-                .asText();
+                .asString();
     }
 
     private static String text(Browser browser, String id) {
-        return browser.read("document.getElementById('" + id + "').textContent").asText();
+        return browser.read("document.getElementById('" + id + "').textContent").asString();
     }
 
     @Test
@@ -86,7 +86,7 @@ class HostsPageIT {
             browser.screenshot(Path.of("target", "hosts-page.png"));
 
             for (String group : List.of("orders-7", "orders-57")) {
-                var unused = servers.get(2)
+                var _ = servers.get(2)
                         .host()
                         .node(GroupId.of(group))
                         .orElseThrow()
@@ -111,7 +111,7 @@ class HostsPageIT {
             Eventually.holds(
                     "the search", () -> data(browser, "#groups tr", "group").matches("orders-56(,orders-56\\d+)*"));
             browser.open(
-                    browser.read("document.querySelector('#groups a').href").asText());
+                    browser.read("document.querySelector('#groups a').href").asString());
             Eventually.holds(
                     "its leader", () -> data(browser, "article", "role").contains("leader"));
             assertThat(data(browser, "article", "node")).isEqualTo("n2,n3,n4");

@@ -60,7 +60,7 @@ class LivePageIT {
     private static String leader(Browser browser) {
         return Eventually.returns("a leader", () -> {
             String id = browser.read("document.querySelector('[data-role=leader]')?.dataset.node ?? ''")
-                    .asText();
+                    .asString();
             return id.isEmpty() ? Optional.empty() : Optional.of(id);
         });
     }
@@ -72,7 +72,7 @@ class LivePageIT {
 
     private static String role(Browser browser, String id) {
         return browser.read("document.querySelector('[data-node=" + id + "]').dataset.role")
-                .asText();
+                .asString();
     }
 
     @Test
@@ -123,7 +123,7 @@ class LivePageIT {
                     .as("nothing is wider than the window")
                     .isTrue();
             assertThat(browser.read("getComputedStyle(document.body).backgroundColor")
-                            .asText())
+                            .asString())
                     .isEqualTo("rgb(18, 21, 24)");
         }
     }

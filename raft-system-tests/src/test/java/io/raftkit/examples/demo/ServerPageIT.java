@@ -52,7 +52,7 @@ class ServerPageIT {
     private static String cards(Browser browser, String attribute) {
         return browser.read(
                         "[...document.querySelectorAll('article')].map(each => each.dataset." + attribute + ").join()")
-                .asText();
+                .asString();
     }
 
     @Test
@@ -62,14 +62,14 @@ class ServerPageIT {
             Eventually.holds("a leader", () -> cards(browser, "role").contains("leader"));
             assertThat(cards(browser, "node")).isEqualTo(String.join(",", IDS));
             assertThat(browser.read("document.getElementById('legend').innerText")
-                            .asText())
+                            .asString())
                     .contains("learner", "not committed");
 
             Eventually.holds("a failed snapshot", servers.get(1).node().snapshot()::isCompletedExceptionally);
             Eventually.holds(
                     "the risk",
                     () -> browser.read("document.querySelector('.risk.alarm')?.innerText")
-                            .asText()
+                            .asString()
                             .contains(UnsavableText.CAUSE));
             awaitVerdict(browser, "the cluster tolerates 1 more failure");
             browser.screenshot(Path.of("target", "server-page-risk.png"));
@@ -103,7 +103,7 @@ class ServerPageIT {
         Eventually.holds(
                 text,
                 () -> browser.read("document.getElementById('verdict').textContent")
-                        .asText()
+                        .asString()
                         .equals(text));
     }
 }

@@ -125,7 +125,7 @@ public final class GrpcTransport implements Transport {
         } catch (IOException | IllegalArgumentException e) {
             throw new TransportException("cannot listen on " + local.self().address(), e);
         }
-        var unused = events.scheduleWithFixedDelay(this::redial, REDIAL_MILLIS, REDIAL_MILLIS, MILLISECONDS);
+        var _ = events.scheduleWithFixedDelay(this::redial, REDIAL_MILLIS, REDIAL_MILLIS, MILLISECONDS);
     }
 
     @Override

@@ -66,7 +66,7 @@ public final class JobQueueSimulation implements LongConsumer {
                     injectFault();
                 }
                 any(hosts).node().ifPresent(node -> {
-                    var unused = propose(node, anyCommand());
+                    var _ = propose(node, anyCommand());
                 });
                 pass(random.nextInt(250));
             }

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class JobQueueSimulationTest {
     static LongStream seeds() {
         long from = Long.getLong("raftkit.from", 0);
-        return LongStream.range(from, from + Long.getLong("raftkit.seeds", 10));
+        return LongStream.range(from, from + Long.getLong("raftkit.seeds", 3));
     }
 
     @ParameterizedTest

@@ -1,6 +1,5 @@
 package io.raftkit.examples.maelstrom;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,6 +16,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Forwards messages between nodes and clients, as Maelstrom does, and drops chosen messages between nodes. */
 final class LineRouter {

@@ -2,7 +2,6 @@ package io.raftkit.examples.maelstrom;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkit.examples.Jvm;
 import io.raftkit.examples.Main;
 import io.raftkit.fixtures.Eventually;
@@ -28,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Maelstrom's {@code lin-kv} workload with lost messages and partitions, against three processes of {@code
@@ -63,7 +63,7 @@ class MaelstromLinearizabilityIT {
             ObjectNode init = JsonMessage.body("init").put("node_id", id);
             NODES.forEach(init.withArray("node_ids")::add);
             ObjectNode answer = router.ask("c0", id, init).get(3, TimeUnit.MINUTES);
-            assertThat(answer.path("type").asText()).isEqualTo("init_ok");
+            assertThat(answer.path("type").asString()).isEqualTo("init_ok");
         }
     }
 
@@ -177,7 +177,7 @@ class MaelstromLinearizabilityIT {
     }
 
     private void settle(HistoryRecorder.Pending pending, Call call, ObjectNode answer) {
-        switch (answer.path("type").asText()) {
+        switch (answer.path("type").asString()) {
             case "read_ok" -> pending.ok(answer.path("value").asLong());
             case "write_ok" -> pending.ok(null);
             case "cas_ok" -> pending.ok(true);

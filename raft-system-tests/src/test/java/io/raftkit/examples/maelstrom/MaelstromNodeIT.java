@@ -2,7 +2,6 @@ package io.raftkit.examples.maelstrom;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
@@ -14,6 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The answers of one node in this process to the requests of Maelstrom. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
@@ -54,9 +54,9 @@ class MaelstromNodeIT {
 
     private void fails(String request, int code) throws Exception {
         ObjectNode answer = ask(request);
-        assertThat(answer.path("type").asText()).as(request).isEqualTo("error");
+        assertThat(answer.path("type").asString()).as(request).isEqualTo("error");
         assertThat(answer.path("code").asInt()).as(request).isEqualTo(code);
-        assertThat(answer.path("text").asText()).isNotBlank();
+        assertThat(answer.path("text").asString()).isNotBlank();
     }
 
     /** Starts a cluster of one node; requests wait until it leads. */

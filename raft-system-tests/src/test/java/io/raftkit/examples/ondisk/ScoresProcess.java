@@ -174,7 +174,7 @@ final class ScoresProcess {
         for (long number = applied + 1; true; number++) {
             room.acquireUninterruptibly();
             long proposed = number;
-            var unused = node.propose(Bytes.utf8(player(number).toUtf8() + " " + number))
+            var _ = node.propose(Bytes.utf8(player(number).toUtf8() + " " + number))
                     .whenComplete((result, failure) -> {
                         if (failure != null) {
                             fail(failure);

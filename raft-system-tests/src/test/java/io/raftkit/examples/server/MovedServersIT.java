@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Servers that get other addresses, and cluster files that differ or name members that have left. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Tag("full")
-@Tag("system")
+@Tag("runbooks")
 class MovedServersIT {
     @TempDir
     private Path directory;
@@ -133,7 +133,7 @@ class MovedServersIT {
                 "each server to name the difference",
                 () -> misled.output().contains(difference)
                         && cluster.server(2).output().contains(difference)
-                        && cluster.status(3).path("note").asText().contains(difference));
+                        && cluster.status(3).path("note").asString().contains(difference));
         assertThat(cluster.status(2).path("leader").isNull()).isTrue();
 
         misled.stop();
@@ -150,7 +150,7 @@ class MovedServersIT {
 
         Pattern command = Pattern.compile("curl -d '(\\{.*?})' http://\\S+/members");
         String body = Eventually.returns("the command that adds server 4", () -> {
-            Matcher matcher = command.matcher(cluster.status(4).path("note").asText());
+            Matcher matcher = command.matcher(cluster.status(4).path("note").asString());
             return matcher.find() ? Optional.of(matcher.group(1)) : Optional.empty();
         });
         cluster.administrator().add(body);

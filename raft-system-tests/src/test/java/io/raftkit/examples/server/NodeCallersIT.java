@@ -239,7 +239,7 @@ class NodeCallersIT {
                     return Optional.of(true);
                 }
                 send(new Message.Join(
-                        self, new Levels(Levels.NEWEST, 0), admission.proof(self), "", false, Message.Join.ANY));
+                        self, new Levels(Levels.NEWEST, 0), admission.proof(self), "", false, Message.Join.ASKS));
                 return answer(Message.Join.class, refusal -> true).map(refusal -> false);
             });
         }
@@ -300,7 +300,7 @@ class NodeCallersIT {
         context.init(own, InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
         int port = HostPort.parse(one.address()).port();
         try (Socket socket = context.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port)) {
-            int unused = socket.getInputStream().read();
+            var _ = socket.getInputStream().read();
         }
     }
 }

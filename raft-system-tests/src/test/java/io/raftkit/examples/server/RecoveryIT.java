@@ -22,7 +22,7 @@ import picocli.CommandLine;
 /** Three server processes, of which two lose their disks for good. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Tag("full")
-@Tag("system")
+@Tag("runbooks")
 class RecoveryIT {
     private static final int LARGE = 500_000;
 

@@ -3,8 +3,6 @@ package io.raftkit.examples.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkit.examples.Repeated;
 import io.raftkit.examples.Repeated.Leadership;
 import io.raftkit.examples.Repeated.Refusal;
@@ -36,6 +34,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Three servers, each in its own process, others that join them, and an HTTP client.
@@ -288,7 +288,7 @@ final class ServerCluster implements AutoCloseable {
         return Eventually.returns("one leader among " + running(), () -> {
             List<Integer> named = running().stream()
                     .map(this::status)
-                    .filter(status -> !status.path("role").asText().equals("newcomer"))
+                    .filter(status -> !status.path("role").asString().equals("newcomer"))
                     .map(status -> status.path("leader").asInt(0))
                     .distinct()
                     .toList();
@@ -309,7 +309,7 @@ final class ServerCluster implements AutoCloseable {
             JsonNode own = status(id);
             long term = led.path("term").asLong();
             long committed = led.path("commitIndex").asLong();
-            boolean follows = led.path("role").asText().equals("leader")
+            boolean follows = led.path("role").asString().equals("leader")
                     && committed >= configuration
                     && own.path("term").asLong() == term
                     && own.path("lastApplied").asLong() >= committed;
@@ -352,7 +352,7 @@ final class ServerCluster implements AutoCloseable {
     String suffrage(int id, int member) {
         for (JsonNode each : json(id, "/members").path("members")) {
             if (each.path("id").asInt() == member) {
-                return each.path("suffrage").asText();
+                return each.path("suffrage").asString();
             }
         }
         return "none";
@@ -371,11 +371,7 @@ final class ServerCluster implements AutoCloseable {
     }
 
     private JsonNode json(int id, String path) {
-        try {
-            return JSON.readTree(document(id, path));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return JSON.readTree(document(id, path));
     }
 
     /** A page that the server writes without asking a leader. */

@@ -209,7 +209,7 @@ class ServerIT {
             acknowledged = writes.acknowledged();
         }
         requireHeldBy(cluster.awaitLeader(), acknowledged);
-        assertThat(cluster.status(emptied).path("role").asText()).isEqualTo("newcomer");
+        assertThat(cluster.status(emptied).path("role").asString()).isEqualTo("newcomer");
         assertThat(cluster.once(emptied, "GET", "/").statusCode()).isEqualTo(503);
 
         int leader = cluster.awaitLeader();
@@ -218,7 +218,7 @@ class ServerIT {
         assertThat(cluster.once(left, "POST", "/without=quorum").statusCode()).isEqualTo(503);
         Eventually.holds(
                 "no leader without a quorum",
-                () -> !cluster.status(left).path("role").asText().equals("leader"));
+                () -> !cluster.status(left).path("role").asString().equals("leader"));
 
         cluster.start(leader);
         requireHeldBy(cluster.awaitLeader(), acknowledged);

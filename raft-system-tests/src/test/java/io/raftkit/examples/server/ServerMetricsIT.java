@@ -3,8 +3,6 @@ package io.raftkit.examples.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import io.raftkit.RaftNode;
@@ -38,6 +36,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** What {@code GET /metrics} returns on the leader of three nodes. */
 class ServerMetricsIT {
@@ -83,7 +83,7 @@ class ServerMetricsIT {
                         .toAbsolutePath()
                         .resolveSibling("docs/grafana.json")
                         .toFile());
-        Set<String> queried = dashboard.findValuesAsText("expr").stream()
+        Set<String> queried = dashboard.findValuesAsString("expr").stream()
                 .flatMap(query -> Pattern.compile("([a-z_]+)\\{").matcher(query).results())
                 .map(name -> name.group(1))
                 .filter(name -> !name.equals("up")) // Prometheus' own

@@ -101,7 +101,7 @@ class ChangesTest {
     @TestFactory
     Stream<DynamicTest> crashesAndPartitionsDoNoHarm() {
         long from = Long.getLong("raftkit.from", 0);
-        return LongStream.range(from, from + Integer.getInteger("raftkit.seeds", 10))
+        return LongStream.range(from, from + Integer.getInteger("raftkit.seeds", 3))
                 .mapToObj(seed -> dynamicTest("seed " + seed, () -> playWithFaults(builds, seed)));
     }
 

@@ -58,7 +58,7 @@ class HealthLogIT {
                 .id(NodeId.of(id))
                 .members("a=a", "b=b")
                 .stateMachine(new Echo())
-                .log(logs.computeIfAbsent(id, unused -> new MemoryLogStore()))
+                .log(logs.computeIfAbsent(id, _ -> new MemoryLogStore()))
                 .transport(network.transport(NodeId.of(id)))
                 .loops(on)
                 .random(new SplittableRandom(id.hashCode()))

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Commands in Kotlin arrive whole or are refused, and stop no node. The project stays in {@code target/kotlin}. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag("full")
-@Tag("system")
+@Tag("packaging")
 @Tag("serial") // fills both cores
 class KotlinIT {
     private static final Path DIRECTORY = Path.of("target/kotlin").toAbsolutePath();
@@ -45,7 +45,7 @@ class KotlinIT {
                 .run(
                         DIRECTORY,
                         "org.jetbrains.kotlin:kotlin-maven-plugin:" + KOTLIN + ":compile",
-                        "-Dkotlin.compiler.jvmTarget=17",
+                        "-Dkotlin.compiler.jvmTarget=25",
                         "-Dkotlin.compiler.daemon=false",
                         "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath",
                         "-Dmdep.outputFile=libraries.txt");

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Applications that are modules, with all their libraries on the module path. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag("full")
-@Tag("system")
+@Tag("packaging")
 @Tag("serial") // shares target/consumers
 class ModulePathIT {
     private static final Pattern FLAG = Pattern.compile("start Java with --add-modules ([\\w.,]+\\w)");

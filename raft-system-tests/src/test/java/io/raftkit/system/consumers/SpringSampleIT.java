@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * projects and their output stay in {@code target/spring-sample}.
  */
 @Tag("full")
-@Tag("system")
+@Tag("packaging")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs kill -STOP")
 @Tag("serial") // shares target/consumers

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The state of a correct application does not depend on how its processes ended. */
 @Tag("full")
-@Tag("system")
+@Tag("runbooks")
 class EndingsTest {
     enum Rollout {
         SINGLE_NODE,

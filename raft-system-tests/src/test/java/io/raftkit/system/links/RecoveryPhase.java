@@ -128,7 +128,7 @@ final class RecoveryPhase {
                 anyOf(followers().stream().filter(id -> !id.equals(home)).toList());
         long term = checks.leader(group).status().term();
         checks.unpinLeader(group);
-        var unused = checks.leader(group).administration().transferLeadership(successor);
+        var _ = checks.leader(group).administration().transferLeadership(successor);
         checks.await(
                 group,
                 "the leader does not hand over",

@@ -192,7 +192,7 @@ final class SlowLinkRun {
 
     /** Hosts move leaders to balance them, unless members have priorities. Equal ones move no leader. */
     private void switchOffBalancing(Group group) {
-        var unused = checks.leader(group).administration().changeMembers(members -> {
+        var _ = checks.leader(group).administration().changeMembers(members -> {
             Configuration changed = members;
             for (Member member : members.members()) {
                 changed = changed.with(member.withPriority(1));
@@ -211,7 +211,7 @@ final class SlowLinkRun {
         awaitEndOfLag();
         if (plan.needsSnapshots()) {
             world.groups().stream().flatMap(SlowLinkRun::nodes).forEach(node -> {
-                var unused = node.snapshot();
+                var _ = node.snapshot();
             });
             checks.await(
                     "no snapshot is taken",

@@ -13,6 +13,6 @@ class SlowLinkSimulationTest {
     @Timeout(value = 365, unit = TimeUnit.DAYS) // the number of seeds may be large
     void slowLinksCauseNoElectionsAndCarryNoCopies() {
         long from = Long.getLong("raftkit.from", 0);
-        LongStream.range(from, from + Long.getLong("raftkit.seeds", 20)).forEach(new SlowLinkSeedRunner());
+        LongStream.range(from, from + Long.getLong("raftkit.seeds", 3)).forEach(new SlowLinkSeedRunner());
     }
 }

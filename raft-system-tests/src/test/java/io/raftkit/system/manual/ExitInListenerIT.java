@@ -65,7 +65,7 @@ class ExitInListenerIT {
                 closeAtExit(node::close);
             }
             node.whenReady().join();
-            var unused = node.propose(Bytes.utf8("fails"));
+            var _ = node.propose(Bytes.utf8("fails"));
             Thread.currentThread().join();
         }
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the {@code bash} blocks of OPERATIONS.md, UPGRADING.md and RECOVERY.md in docs, with other ports. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Tag("full")
-@Tag("system")
+@Tag("runbooks")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs bash and kill")
 class OperationsGuideIT {
     private static final Pattern COMMANDS = Pattern.compile("(?s)```bash\n(.*?)```");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The listings of docs/guides/ADAPTERS.md, in a project outside the checkout that has only the installed modules. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag("full")
-@Tag("system")
+@Tag("packaging")
 @Tag("serial") // fills both cores
 class OwnAdapterBenchmarkIT {
     private static final Path ROOT = Path.of("").toAbsolutePath().resolveSibling(".");

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the programs of the manual as processes, with other ports. {@link TutorialIT} runs those of the tutorial. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag("full")
-@Tag("system")
+@Tag("runbooks")
 @Tag("serial") // fills both cores
 class ProgramsIT {
     private static final String CLASS_PATH = "." + File.pathSeparator + System.getProperty("java.class.path");
@@ -96,35 +96,26 @@ class ProgramsIT {
 
     @Test
     void manualHasNoOtherPrograms() throws IOException {
-        List<String> programs = new ArrayList<>();
+        Map<String, Integer> programs = new HashMap<>();
         try (Stream<Path> pages = Files.walk(Path.of("../docs"))) {
             for (Path page :
                     pages.filter(each -> each.toString().endsWith(".md")).toList()) {
                 listings(page.subpath(1, page.getNameCount()).toString(), "void main(")
-                        .forEach(code ->
-                                programs.add(code.replaceFirst("(?s).*public (?:final )?class (\\w+).*", "$1")));
+                        .forEach(_ -> programs.merge(page.getFileName().toString(), 1, Integer::sum));
             }
         }
-
         assertThat(programs)
-                .as("listings with a main method; run a new one in a test, and name it here")
-                .containsExactlyInAnyOrder(
-                        "BankServer",
-                        "Teller",
-                        "WithBuilder",
-                        "WithDagger",
-                        "WithPorts",
-                        "CounterClient",
-                        "CounterAdministrator");
+                .as("listings with a main method; run a new one in a test, and count it here")
+                .isEqualTo(Map.of("TUTORIAL.md", 2, "USING.md", 2, "DAGGER.md", 1, "CLIENTS.md", 2));
     }
 
     /** One test for all servers, so that they share the pause. */
     @Test
     void serversWaitForTheOtherTerminalsAndKeepRunning() throws Exception {
-        Path readme = compile("readme", "CounterMain", example("CounterMain"));
+        Path readme = saveCounterOfReadme();
         Path modules = buildWithModules();
         String libraries = "target/classes" + File.pathSeparator + "target/dependency/*";
-        Terminal first = start(readme, CLASS_PATH, "CounterMain", "n1");
+        Terminal first = start(readme, CLASS_PATH, "Counter.java", "n1");
         Terminal builder = start(modules, libraries, "WithBuilder", "n1");
         Terminal dagger = start(modules, libraries, "WithDagger", "n2");
         startExcerpt("SERVER");
@@ -135,7 +126,9 @@ class ProgramsIT {
         first.process().waitFor(NEXT_TERMINAL.toMillis(), TimeUnit.MILLISECONDS);
 
         assertCounts(
-                first, start(readme, CLASS_PATH, "CounterMain", "n2"), start(readme, CLASS_PATH, "CounterMain", "n3"));
+                first,
+                start(readme, CLASS_PATH, "Counter.java", "n2"),
+                start(readme, CLASS_PATH, "Counter.java", "n3"));
         assertCounts(builder, dagger, start(modules, libraries, "WithBuilder", "n3"));
         dagger.process().waitFor(2, TimeUnit.SECONDS); // time for a JVM to exit if its main method has returned
         for (Terminal each : terminals) {
@@ -146,13 +139,13 @@ class ProgramsIT {
     /** Each node is restarted, so at least one of them stops as the leader. */
     @Test
     void counterStartsRestartsAndStopsWithoutAWarning() throws Exception {
-        Path readme = compile("readme", "CounterMain", example("CounterMain"));
+        Path readme = saveCounterOfReadme();
         List<String> ids = List.of("n1", "n2", "n3");
         for (String id : ids) {
             if (!terminals.isEmpty()) {
                 terminals.get(0).process().waitFor(10, TimeUnit.SECONDS);
             }
-            start(readme, CLASS_PATH, "CounterMain", id);
+            start(readme, CLASS_PATH, "Counter.java", id);
         }
         for (Terminal each : terminals) {
             each.await(SUM);
@@ -160,7 +153,7 @@ class ProgramsIT {
         }
         for (String id : ids) {
             terminals.get(ids.indexOf(id)).stop();
-            Terminal again = start(readme, CLASS_PATH, "CounterMain", id);
+            Terminal again = start(readme, CLASS_PATH, "Counter.java", id);
             again.await(SUM);
             again.await(READY);
         }
@@ -169,7 +162,7 @@ class ProgramsIT {
         for (Terminal each : terminals) {
             each.process().waitFor();
             assertThat(each.printed())
-                    .doesNotContain(" WARN ", " ERROR ", "Exception", "serves requests again")
+                    .doesNotContain("WARNING", " WARN ", " ERROR ", "Exception", "serves requests again")
                     .containsOnlyOnce(" is ready")
                     .containsPattern(" raftkit-n\\d-shutdown .* has stopped");
         }
@@ -216,7 +209,7 @@ class ProgramsIT {
         Eventually.holds("a ready node", () -> readiness(probe) == 200);
 
         try (RaftClient client = RaftClient.connect("n1=:" + clients)) {
-            var unused = Session.open(client).join().propose(Bytes.utf8("1"));
+            var _ = Session.open(client).join().propose(Bytes.utf8("1"));
             assertThat(node.process().waitFor(55, TimeUnit.SECONDS))
                     .as("has exited: %s", node.printed())
                     .isTrue();
@@ -384,6 +377,12 @@ class ProgramsIT {
         }
     }
 
+    private Path saveCounterOfReadme() throws IOException {
+        Path project = Files.createDirectory(directory.resolve("readme"));
+        Files.writeString(project.resolve("Counter.java"), withFreePorts("readme", listing("README.md", "void main(")));
+        return project;
+    }
+
     private Path compile(String name, String main, String source) throws IOException {
         Path project = Files.createDirectories(directory.resolve(name));
         Path counter = Files.writeString(project.resolve("Counter.java"), example("Counter"));
@@ -399,6 +398,7 @@ class ProgramsIT {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         List<String> command = new ArrayList<>(
                 List.of(java, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m", "-cp", classPath));
+        command.add("--enable-native-access=ALL-UNNAMED");
         command.add("-Dlogback.configurationFile="
                 + Path.of("../raft-examples/src/main/resources/logback.xml").toAbsolutePath());
         command.addAll(List.of(arguments));
@@ -418,7 +418,6 @@ class ProgramsIT {
                         address -> ports.computeIfAbsent(cluster + address.group(), any -> ":" + LoopbackPorts.next()));
     }
 
-    /** {@link ReadmeTest} checks that the README shows this code. */
     private static String example(String name) throws IOException {
         return Files.readString(Path.of("..", EXAMPLES + name + ".java")).replaceFirst("package .*", "");
     }

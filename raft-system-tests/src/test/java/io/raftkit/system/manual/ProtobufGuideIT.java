@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Follows "Protobuf" of docs/guides/COMMANDS.md, in a project outside the checkout. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag("full")
-@Tag("system")
+@Tag("packaging")
 @Tag("serial") // fills both cores
 class ProtobufGuideIT {
     private static final String PROTO = "src/main/protobuf/messages.proto";

@@ -12,16 +12,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The examples in the documentation are those of the code. {@link ProgramsIT} runs them. */
 class ReadmeTest {
     @Test
-    void counterInTheReadmeIsTheCompiledOne() throws IOException {
-        String readme = Files.readString(module().resolveSibling("README.md"));
-        String listing = readme.substring(readme.indexOf("```java\n") + "```java\n".length());
-        String[] parts = listing.substring(0, listing.indexOf("```")).split("\n// .*\n", -1);
-
-        assertThat(parts).hasSize(2);
-        assertThat(code(source("src/main/java/io/raftkit/examples/quickstart/Counter.java")))
-                .endsWith(code(parts[0]));
-        assertThat(code(source("src/main/java/io/raftkit/examples/quickstart/CounterMain.java")))
-                .contains(code(parts[1]));
+    void counterInTheReadmeIsTheWholeSample() throws IOException {
+        assertThat(Files.readString(module().resolveSibling("README.md")))
+                .contains("```java\n" + source("../samples/Counter.java") + "```\n");
     }
 
     @ParameterizedTest
@@ -41,11 +34,6 @@ class ReadmeTest {
 
         assertThat(Files.readString(module().resolveSibling("docs/guides/ADAPTERS.md")))
                 .contains(type);
-    }
-
-    /** Java without the comments, annotations and layout that the README leaves out. */
-    private static String code(String java) {
-        return java.replaceAll("//.*|@Override|\\s", "");
     }
 
     private static String source(String file) throws IOException {

@@ -148,7 +148,7 @@ final class SettingsTable {
         Class<?>[] types =
                 Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
         try {
-            Object unused = defaults.getClass().getDeclaredConstructor(types).newInstance(values);
+            var _ = defaults.getClass().getDeclaredConstructor(types).newInstance(values);
             return "";
         } catch (InvocationTargetException refused) {
             Matcher range = REFUSED.matcher(String.valueOf(refused.getCause()));

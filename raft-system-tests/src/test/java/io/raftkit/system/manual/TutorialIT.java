@@ -128,9 +128,9 @@ class TutorialIT {
         Process shell = builder.start();
         try {
             int status = shell.waitFor();
-            assertThat(status)
-                    .as(Files.readString(output(0)) + Files.readString(errors))
-                    .isZero();
+            String printed = Files.readString(output(0)) + Files.readString(errors);
+            assertThat(status).as(printed).isZero();
+            assertThat(printed + Files.readString(project.resolve("n2.log"))).doesNotContain("WARNING:");
         } finally {
             shell.descendants().forEach(ProcessHandle::destroyForcibly);
             shell.destroyForcibly();

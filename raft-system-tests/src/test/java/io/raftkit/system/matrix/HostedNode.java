@@ -60,7 +60,7 @@ final class HostedNode implements AutoCloseable {
         node.observe(new NodeObserver() {
             @Override
             public void appended(int entries, long bytes) {
-                var unused = neighbour.propose(Bytes.utf8("beside " + entries + " entries"));
+                var _ = neighbour.propose(Bytes.utf8("beside " + entries + " entries"));
             }
         });
         return node;

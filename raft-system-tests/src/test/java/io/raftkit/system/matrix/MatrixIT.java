@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * nodes. A failure begins with the constants of its cell.
  */
 @Tag("full")
-@Tag("system")
+@Tag("runbooks")
 @Tag("serial") // fills both cores
 class MatrixIT {
     private static final int AT_A_TIME = 12;

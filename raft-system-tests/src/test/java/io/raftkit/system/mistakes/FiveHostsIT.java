@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * number of groups, at least 15. The commands and their times are left in {@code target/five-hosts-N.txt}.
  */
 @Tag("full")
-@Tag("system")
+@Tag("runbooks")
 @Tag("serial") // fills both cores
 class FiveHostsIT {
     private static final int FIRST_GROUPS = 3;

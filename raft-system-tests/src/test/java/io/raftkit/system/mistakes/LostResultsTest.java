@@ -3,7 +3,6 @@ package io.raftkit.system.mistakes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkit.model.Bytes;
 import io.raftkit.snapshot.PersistentMap;
 import io.raftkit.spi.QueryCapture;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.ObjectMapper;
 
 /** A result with a {@link PersistentMap} cannot be encoded, and the application's tests say so. */
 @Tag("full")

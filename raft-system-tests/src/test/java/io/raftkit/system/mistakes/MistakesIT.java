@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * -Draftkit.seed=S} runs one, with the log of its servers. The steps of each seed are left in {@code target/mistakes}.
  */
 @Tag("full")
-@Tag("system")
+@Tag("runbooks")
 @Tag("serial") // fills both cores
 class MistakesIT {
     /** Runs a seed, and returns its journal. */

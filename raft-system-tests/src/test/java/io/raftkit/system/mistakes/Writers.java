@@ -58,7 +58,7 @@ final class Writers implements AutoCloseable {
 
     /** Sends at most this many writes a second, to the groups in turn. */
     Writers(int rate) {
-        var unused = pace.scheduleWithFixedDelay(this::writeNext, 0, 1000 / rate, TimeUnit.MILLISECONDS);
+        var _ = pace.scheduleWithFixedDelay(this::writeNext, 0, 1000 / rate, TimeUnit.MILLISECONDS);
     }
 
     /** Closes the former client. */
@@ -94,7 +94,7 @@ final class Writers implements AutoCloseable {
         if (group == null) {
             return;
         }
-        var unused = CompletableFuture.completedFuture(group)
+        var _ = CompletableFuture.completedFuture(group)
                 .thenCompose(this::link)
                 .thenCompose(link -> write(group, link))
                 .whenComplete((done, failure) -> {

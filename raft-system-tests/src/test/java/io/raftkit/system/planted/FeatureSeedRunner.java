@@ -28,6 +28,6 @@ public final class FeatureSeedRunner implements LongConsumer {
 
     @Override
     public void accept(long seed) {
-        var unused = simulation.apply(seed).run();
+        var _ = simulation.apply(seed).run();
     }
 }

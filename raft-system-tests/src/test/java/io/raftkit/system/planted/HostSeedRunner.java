@@ -8,7 +8,6 @@ import io.raftkit.system.swarm.Coverage;
 import io.raftkit.system.swarm.FeatureKind;
 import io.raftkit.system.swarm.Swarm;
 import io.raftkit.testkit.simulation.HostSimulation;
-import io.raftkit.testkit.simulation.HostSimulationReport;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -43,7 +42,7 @@ public final class HostSeedRunner implements LongConsumer {
 
     @Override
     public void accept(long seed) {
-        HostSimulationReport unused = simulation.apply(seed).run();
+        var _ = simulation.apply(seed).run();
     }
 
     private static SharedLog open(Path directory) {

@@ -87,7 +87,7 @@ class PlantedBugTest {
 
     private static String misfit(PlantedBug bug) {
         try {
-            var unused = bug.plantIn(Sources::read);
+            var _ = bug.plantIn(Sources::read);
             return "";
         } catch (IllegalStateException e) {
             return String.valueOf(e.getMessage());

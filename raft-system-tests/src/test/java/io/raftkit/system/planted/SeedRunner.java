@@ -2,7 +2,6 @@ package io.raftkit.system.planted;
 
 import io.raftkit.error.StorageException;
 import io.raftkit.testkit.simulation.Simulation;
-import io.raftkit.testkit.simulation.SimulationReport;
 import java.util.List;
 import java.util.function.LongConsumer;
 
@@ -15,7 +14,7 @@ public final class SeedRunner implements LongConsumer {
     public void accept(long seed) {
         for (Simulation simulation : List.of(Simulation.of(seed).sessions(0), Simulation.of(seed))) {
             try {
-                SimulationReport unused = simulation.run();
+                var _ = simulation.run();
             } catch (StorageException refusal) { // the simulation does not report every refused start as a violation
                 throw new AssertionError("property: Nodes Restart", refusal);
             }

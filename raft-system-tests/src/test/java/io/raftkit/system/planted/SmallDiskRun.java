@@ -152,7 +152,7 @@ final class SmallDiskRun {
     /** Writes each disk three times over, at the equivalent of 10 MiB/s. One voter is stopped for the second time. */
     private void writeSteadily() {
         for (SimulatedNode node : nodes) {
-            var unused = node.raft().orElseThrow().snapshot(); // this state is large without any log
+            var _ = node.raft().orElseThrow().snapshot(); // this state is large without any log
         }
         pass(cluster.timeout());
         long commands = volumeBytes() / AVERAGE_WRITE_BYTES;

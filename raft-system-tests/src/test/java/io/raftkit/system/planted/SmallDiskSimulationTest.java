@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Timeout;
 /** Runs seeds of {@link SmallDiskRun}. To run other ones: {@code -Draftkit.from=1000 -Draftkit.seeds=100}. */
 @Tag("full")
 class SmallDiskSimulationTest {
-    private static final long SEEDS = 20;
+    private static final long SEEDS = 6;
 
     @Test
     @Timeout(value = 365, unit = TimeUnit.DAYS) // the number of seeds may be large

@@ -81,6 +81,12 @@ class ApiListingTest {
     }
 
     @Test
+    void methodStandsForThatOfNestedTypes() {
+        assertThat(Changelog.parse("## 1.1.0\n`Port.stop`").lacks(List.of("Port.Context.stop", "Port.Context.drain")))
+                .containsExactly("Port.Context.drain");
+    }
+
+    @Test
     void rewrittenListingRemembersWhatWasRemoved() {
         ApiListing listed = ApiListing.parse(PORT);
 

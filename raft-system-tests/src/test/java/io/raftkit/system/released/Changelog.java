@@ -32,10 +32,11 @@ record Changelog(Set<String> names) {
                 .collect(Collectors.toSet()));
     }
 
-    /** The names of those changes that this section lacks, sorted. */
+    /** The names of those changes that this section lacks, sorted. A method also stands for that of nested types. */
     List<String> lacks(Collection<String> changes) {
         return changes.stream()
                 .filter(name -> !names.contains(name))
+                .filter(name -> !names.contains(name.replaceFirst("(\\.[A-Z]\\w*)+(?=\\.[a-z])", "")))
                 .distinct()
                 .sorted()
                 .toList();

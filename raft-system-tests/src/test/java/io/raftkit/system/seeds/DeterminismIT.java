@@ -12,18 +12,17 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The same seeds give the same traces in another JVM, which has other hash codes and addresses, another garbage
- * collector, and only the first JIT compiler. {@code -Draftkit.java=PATH} selects the JVM of another JDK.
+ * collector, and only the first JIT compiler.
  */
 @Tag("full")
-@Tag("system")
+@Tag("rigs")
 @Tag("serial") // fills both cores
 class DeterminismIT {
     private static final int SEEDS = 25;
 
     @Test
     void anotherJvmGivesTheSameTraces() throws IOException, InterruptedException {
-        Path own = Path.of(System.getProperty("java.home"), "bin", "java");
-        String java = System.getProperty("raftkit.java", own.toString());
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         Process process = new ProcessBuilder(
                         java,
                         "-XX:+UseSerialGC",

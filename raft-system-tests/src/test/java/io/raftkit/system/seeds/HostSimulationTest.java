@@ -26,7 +26,18 @@ class HostSimulationTest {
     @Timeout(value = 365, unit = TimeUnit.DAYS) // the number of seeds may be large, and each has a limit of events
     void everyPropertyHoldsInEverySeed() {
         long from = Long.getLong("raftkit.from", 0);
-        long seeds = Long.getLong("raftkit.seed") == null ? Long.getLong("raftkit.hostSeeds", SEEDS) : 1;
+        long seeds = Long.getLong("raftkit.seed") == null ? Long.getLong("raftkit.hostSeeds", 4) : 1;
+        check(from, seeds);
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("rigs")
+    void firstSeedsReachEveryFeatureAndCause() {
+        check(0, SEEDS);
+    }
+
+    private static void check(long from, long seeds) {
         AtomicLong done = new AtomicLong();
 
         Coverage coverage = new Coverage();

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Runs 100 seeds. {@code -Draftkit.seeds=N} sets their number and {@code
+ * Runs 20 seeds. {@code -Draftkit.seeds=N} sets their number and {@code
  * -Draftkit.from=S} the first one. {@code -Draftkit.seed=S} runs a single seed, and {@code -Draftkit.only=KEPT} replays
  * its minimised run. A seed that fails is minimised, and its timeline is written as a page.
  */
@@ -31,7 +31,7 @@ class SimulationTest {
     private static final long SEEDS = 2_000;
 
     /** So many seeds must reach the common cases; {@link #SEEDS} must also reach the rare ones. */
-    private static final long FEW_SEEDS = 100;
+    private static final long COVERING_SEEDS = 100;
 
     /** Reaches the risk {@code OTHER_CLUSTER}, as fewer than one in a hundred seeds do. */
     private static final long RARE_SEED = 301;
@@ -46,13 +46,23 @@ class SimulationTest {
         long from = Long.getLong("raftkit.from", 0);
         long[] seeds = only != null
                 ? new long[] {only}
-                : LongStream.range(from, from + Long.getLong("raftkit.seeds", FEW_SEEDS))
+                : LongStream.range(from, from + Long.getLong("raftkit.seeds", 20))
                         .toArray();
+        check(seeds);
+    }
+
+    @Test
+    @Tag("rigs")
+    void firstSeedsReachEveryFeatureCauseAndRisk() throws InterruptedException {
+        check(LongStream.range(0, COVERING_SEEDS).toArray());
+    }
+
+    private static void check(long[] seeds) throws InterruptedException {
         Coverage coverage = new Coverage();
         List<SimulationReport> reports = runAll(seeds, coverage);
         System.out.print(coverage.exemptions());
         assertThat(reports).allMatch(report -> report.acknowledged() > 0);
-        if (seeds.length >= FEW_SEEDS) {
+        if (seeds.length >= COVERING_SEEDS) {
             runAll(new long[] {RARE_SEED}, coverage);
             assertThat(coverage.missedByNodes())
                     .as("features, causes and risks that no seed reaches")
@@ -115,7 +125,7 @@ class SimulationTest {
         try {
             return simulation.run();
         } catch (AssertionError unexpected) {
-            var unused = simulation.report(PAGES, System.out::println).run();
+            var _ = simulation.report(PAGES, System.out::println).run();
             throw new AssertionError("seed " + seed + " has failed, but its replay has not", unexpected);
         }
     }

@@ -208,7 +208,7 @@ class FirstStatesTest {
                                         ? StateMachines.of("a", new Text()).and("b", machine)
                                         : machine));
         for (int i = 0; i < writesWhileStarting; i++) {
-            var unused = cluster.node("n1").propose(Bytes.utf8("bob 1"));
+            var _ = cluster.node("n1").propose(Bytes.utf8("bob 1"));
             cluster.pass(VirtualCluster.HEARTBEAT);
         }
         cluster.await(() -> node.status().configuration().isVoter(node.id()));

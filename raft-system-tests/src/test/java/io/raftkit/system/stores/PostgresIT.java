@@ -46,7 +46,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The example stores on a real PostgreSQL. */
 @Tag("full")
-@Tag("system")
+@Tag("runbooks")
 @EnabledIf(value = "isInstalled", disabledReason = "needs the PostgreSQL server: apt-get install postgresql")
 class PostgresIT {
     private static final NodeId SELF = NodeId.of("n1");
@@ -104,7 +104,7 @@ class PostgresIT {
             snapshotAndWrite(cluster, "b");
 
             server.stop();
-            var unused = cluster.leader().propose(Bytes.utf8("c")); // a leader whose log hangs may step down
+            var _ = cluster.leader().propose(Bytes.utf8("c")); // a leader whose log hangs may step down
             try {
                 cluster.await(
                         "a node reports the outage", () -> risksOf(cluster).contains("the connection to jdbc:"));
@@ -134,7 +134,7 @@ class PostgresIT {
             server.endSessions();
             openLog().close();
 
-            var unused = cluster.node(SELF).propose(Bytes.utf8("b"));
+            var _ = cluster.node(SELF).propose(Bytes.utf8("b"));
 
             assertThat(traceOf(cluster.awaitFailure(SELF)))
                     .contains("connection", schema, "another process has claimed")

@@ -312,7 +312,7 @@ class StoreMoveTest {
         try (LogStore log = log(name)) {
             Configuration alone = Configuration.bootstrap(
                     List.of(new Member(N1, "a", recover(log).incarnation())));
-            var unused = log.reset(base);
+            var _ = log.reset(base);
             addSnapshot(name, BASE, alone);
         }
         append(name, VOTE);
@@ -335,7 +335,7 @@ class StoreMoveTest {
                     .mapToObj(
                             index -> LogEntry.of(new LogId(state.term(), index), EntryType.COMMAND, 0, Bytes.utf8("x")))
                     .toList();
-            var unused = log.write(new LogWrite(state, LogWrite.NO_TRUNCATION, entries));
+            var _ = log.write(new LogWrite(state, LogWrite.NO_TRUNCATION, entries));
         }
     }
 

@@ -91,7 +91,7 @@ class TooManyOpenFilesIT {
 
             hasDescriptors = false;
             for (int i = 0; i < 100 && node.health().cause() != NodeHealth.Cause.LOG_DISK_FULL; i++) {
-                var unused = node.propose(Bytes.wrap(new byte[200]));
+                var _ = node.propose(Bytes.wrap(new byte[200]));
                 cluster.pass(VirtualCluster.HEARTBEAT);
             }
 

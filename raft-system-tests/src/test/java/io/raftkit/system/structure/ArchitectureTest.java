@@ -53,6 +53,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinTask;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -444,6 +447,35 @@ class ArchitectureTest {
                 .allMatch(name -> BANNED_NAME.matcher(name).matches());
         assertThat(List.of("SnapshotMetadata", "LogEntry", "Database", "Baseline"))
                 .noneMatch(name -> BANNED_NAME.matcher(name).matches());
+    }
+
+    /** The pool has one thread on two cores, so a single blocking task of the application would stop such code. */
+    @Test
+    void librariesDoNotDependOnTheCommonPool() {
+        Set<String> uses = OURS.stream()
+                .flatMap(type -> type.getAccessesFromSelf().stream())
+                .filter(ArchitectureTest::usesCommonPool)
+                .map(use -> use.getOriginOwner().getName())
+                .collect(Collectors.toSet());
+
+        assertThat(uses)
+                .as("uses in the examples, which prove that the rule finds some")
+                .isNotEmpty();
+        assertThat(uses).noneMatch(LIBRARIES::contain);
+    }
+
+    /** {@code orTimeout} and {@code completeOnTimeout} use only the pool's timer, which has a thread of its own. */
+    private static boolean usesCommonPool(JavaAccess<?> access) {
+        JavaClass owner = access.getTargetOwner();
+        String member = access.getTarget().getName();
+        if (!owner.getName().startsWith("java.") && !owner.isAssignableTo(CompletionStage.class)) {
+            return false;
+        }
+        if (member.endsWith("Async") || member.equals("delayedExecutor")) {
+            return !access.getTarget().getFullName().contains(Executor.class.getName());
+        }
+        return member.matches("commonPool|defaultExecutor|onExit|parallel.*")
+                || owner.isAssignableTo(ForkJoinTask.class);
     }
 
     private static boolean isUnpredictable(JavaAccess<?> access) {

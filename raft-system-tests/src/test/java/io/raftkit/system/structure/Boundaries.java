@@ -86,7 +86,7 @@ public final class Boundaries {
                             "store.IdleMark",
                             "store.SharedDisk",
                             "store.SharedStore")),
-            Map.entry("raft-storage-rocksdb", Set.of("damage.*", "phrases.*")),
+            Map.entry("raft-storage-rocksdb", Set.of("damage.*", "libraries.*", "phrases.*")),
             Map.entry("raft-metrics", Set.of("phrases.Causes")),
             Map.entry(
                     "raft-snapshot",

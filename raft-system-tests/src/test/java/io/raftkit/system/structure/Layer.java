@@ -69,11 +69,12 @@ record Layer(String packages, List<Layer> mayUse) {
             NETTY,
             LIBRARIES);
     static final Layer MAPDB = layer("storage.mapdb..", MODEL, ERROR, CONSENSUS, SPI, DAMAGE, STORE, TYPED, LIBRARIES);
-    static final Layer ROCKSDB = layer("storage.rocksdb..", MODEL, ERROR, SPI, DAMAGE, TYPED);
+    static final Layer ROCKSDB = layer("storage.rocksdb..", MODEL, ERROR, SPI, DAMAGE, LIBRARIES, TYPED);
     static final Layer SNAPSHOT = layer("snapshot..", BACKUP, MODEL, ERROR, CONSENSUS, SPI, DAMAGE, LIBRARIES, TYPED);
     static final Layer METRICS = layer("metrics..", MODEL, ERROR, SPI, API);
     static final Layer SERVER = layer(
             "server..",
+            TYPED,
             REHEARSAL,
             DEPLOYMENT,
             MODEL,

@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -14,9 +13,6 @@ final class Tidiness {
     private static final int COLUMNS = 120;
     private static final int FILE_LINES = 700;
     private static final int METHOD_LINES = 70;
-
-    /** Files that are one idea, and may be longer. Any other file that reaches the limit is split by job. */
-    static final Set<String> ONE_IDEA = Set.of("raft-core/src/main/java/io/raftkit/consensus/Message.java");
 
     /** Concatenated, so that this file does not violate its own rule. */
     private static final Pattern UNFINISHED =
@@ -65,7 +61,7 @@ final class Tidiness {
     private void checkJava() {
         JavaText java = new JavaText(text);
         int lines = lineAt(text.length()) - 1;
-        if (lines > FILE_LINES && !ONE_IDEA.contains(file)) {
+        if (lines > FILE_LINES) {
             complain(lines, "is longer than " + FILE_LINES + " lines: split it by job, do not squeeze it");
         }
         complainAbout(text, TOO_WIDE, "wider than " + COLUMNS + " columns");

@@ -82,18 +82,6 @@ class TidyTest {
     }
 
     @Test
-    void messageIsExemptFromTheLimitForFilesAndFromNoOtherRule() {
-        String message = "raft-core/src/main/java/io/raftkit/consensus/Message.java";
-        String tooLong = "\n".repeat(700) + "}\n";
-        assertThat(complaints(message, tooLong)).isEmpty();
-        assertThat(complaints(message, "x".repeat(121) + tooLong))
-                .containsExactly(message + ":1: wider than 120 columns");
-        assertThat(complaints(message.replace("consensus", "codec"), tooLong)).hasSize(1);
-        assertThat(Tidiness.ONE_IDEA)
-                .allSatisfy(file -> assertThat(root().resolve(file)).isRegularFile());
-    }
-
-    @Test
     void forbiddenSleepsAndClocksAreFound() {
         String sleep = "Thread.sleep(1); // Thread.sleep\n";
         assertThat(complaints("ATest.java", sleep)).containsExactly("ATest.java:1: sleeps in a unit test");

@@ -32,7 +32,7 @@ final class BackupsAndRestores extends Feature {
     void begin() {
         atMembers(6, FaultKind.REQUEST, "is asked for a backup", (replica, node) -> {
             long committed = replica.group.commitIndex();
-            var unused = node.administration().backup().thenAccept(stream -> save(replica, stream, committed));
+            var _ = node.administration().backup().thenAccept(stream -> save(replica, stream, committed));
         });
     }
 

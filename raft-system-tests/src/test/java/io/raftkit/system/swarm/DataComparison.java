@@ -153,7 +153,7 @@ final class DataComparison {
                 swarm.later(
                         0,
                         () -> source.node().ifPresent(other -> {
-                            var unused = swarm.operator.versions.takeSnapshot(group, other);
+                            var _ = swarm.operator.versions.takeSnapshot(group, other);
                         }));
             }
         });

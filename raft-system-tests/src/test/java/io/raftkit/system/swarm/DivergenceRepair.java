@@ -130,7 +130,7 @@ final class DivergenceRepair {
         if (leader != null && cannotSaveState(replica)) {
             swarm.world().note("the operator lets " + replica + " take the snapshot of " + leader);
             steps++;
-            var unused = node.rebuildState(leader);
+            var _ = node.rebuildState(leader);
         }
     }
 

@@ -353,7 +353,7 @@ final class Operator {
                 if (node.risks()
                         .toString()
                         .contains("raftkit snapshot take")) { // not for a transfer, which it restarts
-                    var unused = node.snapshot();
+                    var _ = node.snapshot();
                 }
             }
             case DAMAGE -> {
@@ -362,7 +362,7 @@ final class Operator {
             }
             case REPLICAS_DIFFER -> differences.follow(replica, node, age);
             case STATE_IN_DOUBT -> {
-                var unused = versions.takeSnapshot(replica.group, node)
+                var _ = versions.takeSnapshot(replica.group, node)
                         .thenRun(() -> swarm.later(0, () -> swarm.restart(replica.machine)));
             }
             case UPGRADE_STUCK -> versions.continueRollout(replica.group);

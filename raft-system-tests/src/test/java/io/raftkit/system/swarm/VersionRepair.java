@@ -71,8 +71,7 @@ final class VersionRepair {
         replaying.removeIf(replica -> !replica.isMember() || !swarm.application.repairBuilds.contains(replica.id()));
         for (Replica replica : List.copyOf(replaying)) {
             replica.node().filter(node -> node.health().isReady()).ifPresent(node -> {
-                var unused =
-                        node.readIndex().thenCompose(index -> node.snapshot()).thenRun(() -> replaying.remove(replica));
+                var _ = node.readIndex().thenCompose(index -> node.snapshot()).thenRun(() -> replaying.remove(replica));
             });
         }
         for (Machine machine : swarm.world().machines().all()) {
@@ -176,7 +175,7 @@ final class VersionRepair {
                                 .thenCompose(same -> rebuildIfUnsaved(swarm.replica(group, machine), node))
                                 .thenCompose(RaftNode::snapshot)))
                 .toArray(CompletableFuture<?>[]::new);
-        var unused = CompletableFuture.allOf(snapshots)
+        var _ = CompletableFuture.allOf(snapshots)
                 .whenComplete((done, failure) -> swarm.later(0, () -> install(machine, swarm.application.latest)));
     }
 
@@ -213,7 +212,7 @@ final class VersionRepair {
     void confirm(Group group, RaftNode node) {
         confirmed.add(group);
         if (swarm.has(FeatureKind.HELD_VERSIONS)) {
-            var unused = node.confirmVersion(swarm.application.latest)
+            var _ = node.confirmVersion(swarm.application.latest)
                     .thenRun(() -> swarm.coverage.add(FeatureKind.HELD_VERSIONS));
         }
     }

@@ -149,10 +149,10 @@ final class Testbed {
         NodeId first = machines.get(platform.firstLeader(group)).id();
         var administration = replica(group, leaders[group]).administration();
         if (platform.leaders() != Platform.Leaders.ELECTED) {
-            var unused = administration.changeMembers(
+            var _ = administration.changeMembers(
                     all -> all.with(all.member(first).orElseThrow().withPriority(1)));
         } else if (leaders[group] != platform.firstLeader(group)) {
-            var unused = administration.transferLeadership(first);
+            var _ = administration.transferLeadership(first);
         }
     }
 
@@ -209,19 +209,18 @@ final class Testbed {
     void disturb(Disturbance disturbance) {
         long nanos = MILLISECONDS.toNanos(disturbance.millis());
         Machine leader = machines.get(leaders[0]);
-        if (disturbance instanceof Disturbance.DiskStall stall) {
-            (stall.isOnlyAtLeader() ? List.of(leader) : machines)
-                    .forEach(machine -> machine.disk().stallUntil(now() + nanos));
-        } else if (disturbance instanceof Disturbance.SlowCommand) {
-            machines.forEach(machine -> machine.states().get(0).stallNanos = nanos);
-        } else if (disturbance instanceof Disturbance.Isolation) {
-            isolate(leader, nanos);
-        } else if (disturbance instanceof Disturbance.Absence) {
-            isolate(machines.get(machines.size() - 1), nanos);
-        } else if (disturbance instanceof Disturbance.Handover) {
-            var unused = leader.replicas().get(0).administration().transferLeadership();
-        } else {
-            throw new IllegalArgumentException(disturbance + " is no disturbance of machines");
+        switch (disturbance) {
+            case Disturbance.DiskStall stall ->
+                (stall.isOnlyAtLeader() ? List.of(leader) : machines)
+                        .forEach(machine -> machine.disk().stallUntil(now() + nanos));
+            case Disturbance.SlowCommand _ ->
+                machines.forEach(machine -> machine.states().getFirst().stallNanos = nanos);
+            case Disturbance.Isolation _ -> isolate(leader, nanos);
+            case Disturbance.Absence _ -> isolate(machines.getLast(), nanos);
+            case Disturbance.Handover _ -> {
+                var _ = leader.replicas().getFirst().administration().transferLeadership();
+            }
+            default -> throw new IllegalArgumentException(disturbance + " is no disturbance of machines");
         }
     }
 
@@ -239,7 +238,7 @@ final class Testbed {
         while (now() < end) {
             long begun = now();
             long target = replica(0, leaders[0]).status().lastApplied();
-            var unused = runUntil(() -> returned.status().lastApplied() >= target || now() >= end);
+            var _ = runUntil(() -> returned.status().lastApplied() >= target || now() >= end);
             if (now() < end && now() - begun <= SECONDS.toNanos(2)) {
                 return true;
             }
@@ -263,7 +262,7 @@ final class Testbed {
 
     void runUntil(long nanos) {
         while (time.next() <= nanos) {
-            var unused = time.step();
+            var _ = time.step();
         }
         time.advanceTo(nanos);
         for (Machine machine : machines) {

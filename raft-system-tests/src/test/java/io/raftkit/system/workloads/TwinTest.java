@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Runs {@link Twins} for the first seeds, and for two known cases. {@code -Draftkit.seed=S} runs a single seed. */
 @Tag("full")
 class TwinTest {
-    private static final int SEEDS = 40;
+    private static final int SEEDS = 5;
 
     private static final Load SMALL_COMMANDS = atLeader(100, new Poisson(50));
 

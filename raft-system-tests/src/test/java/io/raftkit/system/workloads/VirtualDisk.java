@@ -77,13 +77,13 @@ final class VirtualDisk {
 
         @Override
         public CompletionStage<Void> write(LogWrite write) {
-            var unused = memory.write(write);
+            var _ = memory.write(write);
             return enqueue(LogEntry.sizeBytes(write.entries()));
         }
 
         @Override
         public CompletionStage<Void> reset(LogId lastIncluded) {
-            var unused = memory.reset(lastIncluded);
+            var _ = memory.reset(lastIncluded);
             return enqueue(0);
         }
 

@@ -155,7 +155,7 @@ final class WorkloadRun {
     Outcome finishAt(long nanos) {
         testbed.runUntil(nanos);
         sources.forEach(source -> source.endNanos = nanos);
-        var unused = testbed.runUntil(pending::isEmpty);
+        var _ = testbed.runUntil(pending::isEmpty);
         Map<String, Outcome.Calls> loads = new LinkedHashMap<>();
         sources.forEach(source -> loads.put(source.load.toString(), new Outcome.Calls(List.copyOf(source.calls))));
         if (!catchUps.isEmpty()) {
@@ -199,19 +199,19 @@ final class WorkloadRun {
         }
 
         private void proposeAtRandomTimes(long meanNanos) {
-            var unused = propose(nextPosition());
+            var _ = propose(nextPosition());
             continueAfter(Draw.exponential(random, meanNanos), () -> proposeAtRandomTimes(meanNanos));
         }
 
         private void proposeBatches(Load.Batches batches) {
             for (int i = 0; i < batches.commands(); i++) {
-                var unused = propose(nextPosition());
+                var _ = propose(nextPosition());
             }
             continueAfter(MILLISECONDS.toNanos(batches.everyMillis()), () -> proposeBatches(batches));
         }
 
         private void proposeInLoop(int position) {
-            var unused = propose(position)
+            var _ = propose(position)
                     .thenAccept(call -> continueAfter(
                             call.failure() == null ? 0 : MILLISECONDS.toNanos(100), () -> proposeInLoop(position)));
         }

@@ -357,8 +357,8 @@ public final class TestCluster<S> implements AutoCloseable {
         List<AssertionError> problems = closeNodes();
         nodes.values().forEach(node -> node.unexpectedFailure().ifPresent(problems::add));
         if (!problems.isEmpty()) {
-            problems.stream().skip(1).forEach(problems.get(0)::addSuppressed);
-            throw problems.get(0);
+            problems.stream().skip(1).forEach(problems.getFirst()::addSuppressed);
+            throw problems.getFirst();
         }
     }
 

@@ -16,11 +16,8 @@ import java.util.concurrent.TimeoutException;
 final class ApplyThread implements AutoCloseable {
     private final Guarantee guarantee;
     private final Duration timeout;
-    private final ExecutorService thread = Executors.newSingleThreadExecutor(task -> {
-        Thread daemon = new Thread(task, "apply");
-        daemon.setDaemon(true);
-        return daemon;
-    });
+    private final ExecutorService thread = Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().name("apply").daemon().factory());
 
     /** Reports {@code guarantee} as violated when a call takes longer than {@code timeout}. */
     ApplyThread(Guarantee guarantee, Duration timeout) {

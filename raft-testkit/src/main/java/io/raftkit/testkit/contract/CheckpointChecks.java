@@ -122,7 +122,7 @@ final class CheckpointChecks {
     static void checkAfterCrash(SnapshotStore store, String when, List<Bytes> allowed) throws IOException {
         Bytes found = read(store).orElse(Bytes.EMPTY);
         if (!allowed.contains(found)) {
-            ATOMIC.checkEqual(when, allowed.get(0), found);
+            ATOMIC.checkEqual(when, allowed.getFirst(), found);
         }
         Bytes next = Bytes.utf8("next");
         save(store, next::writeTo);

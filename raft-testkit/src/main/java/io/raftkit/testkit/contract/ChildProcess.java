@@ -66,7 +66,7 @@ final class ChildProcess implements AutoCloseable {
                 .redirectError(errors.toFile())
                 .start();
         output = process.inputReader(UTF_8);
-        CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+        CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS, Runnable::run)
                 .execute(process.toHandle()::destroyForcibly);
     }
 
@@ -99,10 +99,11 @@ final class ChildProcess implements AutoCloseable {
      * one.
      */
     Optional<String> killAfter(int micros) throws IOException {
-        CompletableFuture.delayedExecutor(micros, TimeUnit.MICROSECONDS).execute(() -> {
-            isKilled = true;
-            process.toHandle().destroyForcibly(); // Process.destroyForcibly would discard the unread output
-        });
+        CompletableFuture.delayedExecutor(micros, TimeUnit.MICROSECONDS, Runnable::run)
+                .execute(() -> {
+                    isKilled = true;
+                    process.toHandle().destroyForcibly(); // Process.destroyForcibly would discard the unread output
+                });
         Optional<String> last = Optional.empty();
         for (Optional<String> next = nextReport(); next.isPresent(); next = nextReport()) {
             last = next;
@@ -135,7 +136,11 @@ final class ChildProcess implements AutoCloseable {
     /** Kills the child, and waits for its end. */
     @Override
     public void close() {
-        process.destroyForcibly().onExit().join();
+        try {
+            process.destroyForcibly().waitFor();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** In the child: sends a value to the test. */

@@ -31,7 +31,7 @@ final class CommandKinds {
                         && method.getParameterTypes()[0] == ApplyContext.class
                         && method.getParameterTypes()[1].isInstance(command.value()))
                 .toList();
-        return applying.size() == 1 ? in(applying.get(0).getParameterTypes()[1]) : Stream.empty();
+        return applying.size() == 1 ? in(applying.getFirst().getParameterTypes()[1]) : Stream.empty();
     }
 
     private static Stream<String> in(Class<?> type) {
@@ -49,7 +49,7 @@ final class CommandKinds {
     private static Object caseOf(Object command) {
         List<Method> oneofs = oneofsOf(command.getClass());
         try {
-            return oneofs.size() == 1 ? oneofs.get(0).invoke(command) : command;
+            return oneofs.size() == 1 ? oneofs.getFirst().invoke(command) : command;
         } catch (ReflectiveOperationException e) {
             return command; // a module does not export the message's package
         }

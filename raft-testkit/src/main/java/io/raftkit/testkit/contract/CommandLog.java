@@ -176,7 +176,7 @@ record CommandLog(long seed, List<Entry> entries, List<Bytes> queries) {
         if (earlier.isEmpty()) {
             return entries;
         }
-        ApplyContext last = earlier.get(earlier.size() - 1).context();
+        ApplyContext last = earlier.getLast().context();
         return entries.stream()
                 .map(each -> new Entry(
                         each.ended() == null ? null : movedBehind(last, each.ended()),

@@ -40,8 +40,8 @@ final class CommittingStateMachine implements StateMachine {
         if (++commands % COMMANDS_PER_COMMIT == 0) {
             finish(commit());
         }
-        boolean unused = machine.isCommitDue(); // any answer is right, but a node stops if it throws
-        boolean unusedToo = machine.isBacklogFull();
+        var _ = machine.isCommitDue(); // any answer is right, but a node stops if it throws
+        var _ = machine.isBacklogFull();
         long size = machine.sizeBytes();
         SIZE.check(size >= 0, "It is " + size);
         return result;

@@ -29,7 +29,7 @@ final class ConcurrentLogReads {
     }
 
     void run() {
-        CompletableFuture<Void> writer = CompletableFuture.runAsync(this::write);
+        CompletableFuture<Void> writer = Threads.run(this::write);
         for (long round = 0; !writer.isDone(); round++) {
             readAndCheck(round % TAIL);
         }
@@ -40,7 +40,7 @@ final class ConcurrentLogReads {
 
     private void write() {
         for (long index = 1; index <= WRITES; index++) {
-            var unused = store.write(LogWrite.append(entries(1, index, index)));
+            var _ = store.write(LogWrite.append(entries(1, index, index)));
             written.set(index);
             if (index % 3 == 0) {
                 disk.runAll();

@@ -68,9 +68,7 @@ final class ConnectedPair {
         CompletableFuture<Boolean> hasClosedEarly = new CompletableFuture<>();
         two.duringDelivery(() -> {
             if (isFirst.getAndSet(false)) {
-                Thread closing = new Thread(() -> close(closed), "closing");
-                closing.setDaemon(true);
-                closing.start();
+                Thread.ofPlatform().name("closing").daemon().start(() -> close(closed));
                 hasClosedEarly.complete(closed.handle((done, failure) -> true)
                         .completeOnTimeout(false, WATCH_MILLIS, TimeUnit.MILLISECONDS)
                         .join());

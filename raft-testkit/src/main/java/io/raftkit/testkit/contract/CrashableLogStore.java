@@ -44,7 +44,7 @@ final class CrashableLogStore {
     /** Opens the store; returns false if opening threw because the simulated power failed. */
     boolean open(String when) {
         try {
-            var unused = log.open(when);
+            var _ = log.open(when);
             return true;
         } catch (RuntimeException e) {
             if (files.isPoweredOff()) {

@@ -95,7 +95,7 @@ final class DeliveryChecks {
     /** Throws the first violation, if there is one. */
     synchronized void verify() {
         if (!breaches.isEmpty()) {
-            throw breaches.get(0);
+            throw breaches.getFirst();
         }
     }
 }

@@ -176,7 +176,7 @@ public abstract class DurableLogStoreContract extends LogStoreContract {
             if (next instanceof LogOperation.Compact) {
                 disk.log().runDiskLoop();
             }
-            var unused = disk.log().perform(next);
+            var _ = disk.log().perform(next);
             if (random.nextInt(3) > 0) {
                 disk.log().runDiskLoop();
             }

@@ -42,7 +42,7 @@ final class EmptyMessages {
             return;
         }
         try {
-            Bytes unused = machine.apply(context, empty);
+            var _ = machine.apply(context, empty);
         } catch (RuntimeException e) {
             throw REFUSED_OR_APPLIED.violated(
                     "Any client could stop every node with it. Refuse it in TypedStateMachine.checkProposal, or return"

@@ -55,7 +55,6 @@ final class EntryComparison {
     private static String range(List<LogEntry> entries) {
         return entries.isEmpty()
                 ? "no entries"
-                : "entries " + entries.get(0).id() + " to "
-                        + entries.get(entries.size() - 1).id();
+                : "entries " + entries.get(0).id() + " to " + entries.getLast().id();
     }
 }

@@ -61,7 +61,7 @@ final class LogConnectionChecks {
         Path directory = test.newDirectory();
         LogStoreUnderTest first = new LogStoreUnderTest(() -> test.open(directory));
         try {
-            var unused = first.open("a new store");
+            var _ = first.open("a new store");
             assumeTrue(test.breakStoreConnection(directory), NO_HOOK);
             try (LogStore second = test.open(directory)) {
                 second.recover(new LogStore.Context(GroupId.DEFAULT, SELF, new ManualEventLoop()));
@@ -108,7 +108,7 @@ final class LogConnectionChecks {
         boolean run() {
             LogStoreUnderTest log = new LogStoreUnderTest(this::open);
             try {
-                var unused = log.open("a new store");
+                var _ = log.open("a new store");
                 for (int i = 0; i < SCRIPT.size() && broken == null; i++) {
                     step("before write " + (i + 1));
                     perform(log, SCRIPT.get(i));
@@ -128,7 +128,7 @@ final class LogConnectionChecks {
         private void checkRecovery(LogStoreUnderTest log) {
             log.closeQuietly();
             try {
-                var unused = log.open("after a restart");
+                var _ = log.open("after a restart");
             } catch (AssertionError | StorageException e) {
                 throw KEEPS.violated("The connection broke " + broken, e);
             }

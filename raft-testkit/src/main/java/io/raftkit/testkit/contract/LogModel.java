@@ -56,7 +56,7 @@ record LogModel(HardState hardState, LogId base, List<LogEntry> entries) {
 
     /** The id of the last entry, or the base if the log is empty. */
     LogId last() {
-        return entries.isEmpty() ? base : entries.get(entries.size() - 1).id();
+        return entries.isEmpty() ? base : entries.getLast().id();
     }
 
     /** The entry at {@code index}; null if the log does not contain it. */

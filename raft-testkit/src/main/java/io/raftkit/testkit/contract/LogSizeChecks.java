@@ -130,7 +130,7 @@ final class LogSizeChecks {
             log.checkReads("after " + done);
             Verification.checkIntact(log.store());
             log.close();
-            var unused = log.open("after " + done + ", closing and opening");
+            var _ = log.open("after " + done + ", closing and opening");
         } catch (RuntimeException e) {
             throw ANY_SIZE.violated("The store fails after " + done, e);
         }

@@ -112,7 +112,7 @@ public abstract class LogStoreContract extends RunnerCheck {
         LogStoreUnderTest log = new LogStoreUnderTest(() -> open(directory));
         logs.add(log);
         try {
-            var unused = log.open("a new store");
+            var _ = log.open("a new store");
         } catch (RuntimeException | AssertionError e) {
             if (e instanceof TestAbortedException || !(directory.getFileSystem() instanceof CrashFileSystem)) {
                 throw e;
@@ -140,7 +140,7 @@ public abstract class LogStoreContract extends RunnerCheck {
 
     private static void reopen(LogStoreUnderTest log) {
         log.close();
-        var unused = log.open("after closing and opening");
+        var _ = log.open("after closing and opening");
     }
 
     @Test
@@ -464,7 +464,7 @@ public abstract class LogStoreContract extends RunnerCheck {
         assertThat(late.toCompletableFuture())
                 .as("a write to a closed store completes with a failure")
                 .isCompletedExceptionally();
-        var unused = log.open("after closing and opening");
+        var _ = log.open("after closing and opening");
     }
 
     @Test
@@ -482,7 +482,7 @@ public abstract class LogStoreContract extends RunnerCheck {
             assertThatThrownBy(() -> store.recover(stranger), guarantee).isInstanceOf(StorageException.class);
             store.close();
         }
-        var unused = log.open("after other owners were rejected");
+        var _ = log.open("after other owners were rejected");
     }
 
     @Test

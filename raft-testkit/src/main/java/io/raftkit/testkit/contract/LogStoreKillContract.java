@@ -114,7 +114,7 @@ public abstract class LogStoreKillContract extends RunnerCheck {
         Path directory = Files.createDirectory(parent.resolve("store"));
         LogStoreUnderTest log = new LogStoreUnderTest(() -> openOrRefuse(directory));
         try {
-            var unused = log.open("a new store");
+            var _ = log.open("a new store");
             for (long index = 1; index <= 5; index++) {
                 Bytes payload = index == 2 ? MarkedBytes.CONTENT : Bytes.utf8("intact");
                 LogEntry entry = LogEntry.of(new LogId(1, index), EntryType.COMMAND, index, payload);
@@ -143,7 +143,7 @@ public abstract class LogStoreKillContract extends RunnerCheck {
 
     private static void checkIntactOrRefused(LogStoreUnderTest log) {
         try {
-            var unused = log.open("a bit of entry 2 was flipped, and the store throws no StorageException");
+            var _ = log.open("a bit of entry 2 was flipped, and the store throws no StorageException");
         } catch (StorageException refused) {
             // The store has detected the damage.
         }

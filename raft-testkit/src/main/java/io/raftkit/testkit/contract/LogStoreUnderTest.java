@@ -63,7 +63,7 @@ final class LogStoreUnderTest {
 
     /** The log that reads must return. */
     LogModel current() {
-        return models.get(models.size() - 1);
+        return models.getLast();
     }
 
     /** Entries up to this index may have been compacted. */
@@ -170,7 +170,7 @@ final class LogStoreUnderTest {
         models.add(next);
         CompletionStage<Void> stage = operation.on(store());
         stages.add(stage.toCompletableFuture());
-        var unused = stage.thenRun(() -> acknowledged(number));
+        var _ = stage.thenRun(() -> acknowledged(number));
         return stage;
     }
 

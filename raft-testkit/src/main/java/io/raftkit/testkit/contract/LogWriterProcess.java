@@ -77,7 +77,7 @@ final class LogWriterProcess implements ChildProcess.Program {
 
     private void compactWhenAllIsDurable(LogStore store, LogOperation.Compact compact) throws InterruptedException {
         acquire(IN_FLIGHT);
-        var unused = compact.on(store);
+        var _ = compact.on(store);
         room.release(IN_FLIGHT);
     }
 
@@ -90,7 +90,7 @@ final class LogWriterProcess implements ChildProcess.Program {
     }
 
     private void reportWhenDurable(long number, CompletionStage<Void> stage) {
-        var unused = stage.whenComplete((done, problem) -> {
+        var _ = stage.whenComplete((done, problem) -> {
             if (problem == null) {
                 ChildProcess.report(number);
             } else {

@@ -91,7 +91,7 @@ final class RandomLogOperations {
             step(log, operations, random, when);
             if (random.nextInt(12) == 0) {
                 log.close();
-                var unused = log.open(when + ", after closing and opening");
+                var _ = log.open(when + ", after closing and opening");
             }
         }
         log.close();
@@ -103,7 +103,7 @@ final class RandomLogOperations {
         if (next instanceof LogOperation.Compact) {
             log.runDiskLoop();
         }
-        var unused = log.perform(next);
+        var _ = log.perform(next);
         log.checkReads(when);
         if (random.nextBoolean()) {
             log.loop().runNext();

@@ -236,8 +236,8 @@ abstract class ReceivingContract extends ClaimingContract {
             ExpectedSnapshot.take(opened, index, index);
             List<Snapshot> list = opened.list();
             LISTED.check(
-                    list.get(0).equals(opened.latest().orElseThrow()),
-                    "Expected " + opened.latest() + " as the first, found " + list.get(0));
+                    list.getFirst().equals(opened.latest().orElseThrow()),
+                    "Expected " + opened.latest() + " as the first, found " + list.getFirst());
             for (int i = 0; i < list.size(); i++) {
                 LISTED.check(
                         i == 0 || list.get(i).index() < list.get(i - 1).index(),

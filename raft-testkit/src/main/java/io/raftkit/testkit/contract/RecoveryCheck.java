@@ -50,8 +50,8 @@ record RecoveryCheck(List<LogModel> allowed, List<LogModel> overwritten, long co
         if (finding == null) {
             finding = entries(found);
         }
-        return finding + "\n  found:        " + found + "\n  acknowledged: " + allowed.get(0) + "\n  last written: "
-                + allowed.get(allowed.size() - 1);
+        return finding + "\n  found:        " + found + "\n  acknowledged: " + allowed.getFirst() + "\n  last written: "
+                + allowed.getLast();
     }
 
     private @Nullable String base(LogModel found) {
@@ -59,7 +59,7 @@ record RecoveryCheck(List<LogModel> allowed, List<LogModel> overwritten, long co
         if (allowed.stream().anyMatch(each -> isBaseOf(each, base))) {
             return null;
         }
-        LogModel acknowledged = allowed.get(0);
+        LogModel acknowledged = allowed.getFirst();
         if (base.index() < acknowledged.base().index()) {
             return "entries that a reset or a compaction dropped have come back: the log begins after " + base;
         }
@@ -80,7 +80,7 @@ record RecoveryCheck(List<LogModel> allowed, List<LogModel> overwritten, long co
         boolean wasWritten = all.stream().anyMatch(each -> each.hardState().equals(found.hardState()));
         return wasWritten
                 ? "an acknowledged term and vote is lost: expected "
-                        + allowed.get(0).hardState() + ", found " + found.hardState()
+                        + allowed.getFirst().hardState() + ", found " + found.hardState()
                 : "term and vote were not written atomically: " + found.hardState() + " combines two writes";
     }
 
@@ -92,7 +92,7 @@ record RecoveryCheck(List<LogModel> allowed, List<LogModel> overwritten, long co
                     .filter(each -> each.term() == entry.term())
                     .toList();
             if (!written.isEmpty() && !written.contains(entry) && !isOverwritten(entry)) {
-                return EntryComparison.difference(written.get(0), entry);
+                return EntryComparison.difference(written.getFirst(), entry);
             }
         }
         return null;
@@ -107,7 +107,7 @@ record RecoveryCheck(List<LogModel> allowed, List<LogModel> overwritten, long co
         List<LogModel> ofThatTime = allowed.stream()
                 .filter(each -> each.hardState().equals(found.hardState()))
                 .toList();
-        for (LogEntry entry : allowed.get(0).after(found.base().index())) {
+        for (LogEntry entry : allowed.getFirst().after(found.base().index())) {
             boolean isSafe = ofThatTime.stream().allMatch(each -> entry.equals(each.entry(entry.index())));
             if (isSafe && !entry.equals(found.entry(entry.index()))) {
                 return lost(entry, found.entry(entry.index()));

@@ -95,7 +95,7 @@ final class ReplicaBesideNeighbour implements LogStore, RiskSource, Verifiable {
         steps++;
         if (steps % 11 == 0) {
             last = new LogId(term, last.index() + 1);
-            var unused = other.reset(last);
+            var _ = other.reset(last);
             return;
         }
         if (steps % 2 == 0 && durable.index() > 0) {
@@ -105,11 +105,11 @@ final class ReplicaBesideNeighbour implements LogStore, RiskSource, Verifiable {
         for (int i = 1; i <= ENTRIES_PER_WRITE; i++) {
             entries.add(entry(new LogId(term, last.index() + i)));
         }
-        var unused = other.write(new LogWrite(new HardState(term, null), LogWrite.NO_TRUNCATION, entries));
+        var _ = other.write(new LogWrite(new HardState(term, null), LogWrite.NO_TRUNCATION, entries));
         LogId kept = entries.get(ENTRIES_PER_WRITE - 2).id();
         last = kept;
         term++;
-        unused = other.write(new LogWrite(new HardState(term, null), kept.index(), List.of()))
+        var _ = other.write(new LogWrite(new HardState(term, null), kept.index(), List.of()))
                 .thenRun(() -> durable = kept);
     }
 

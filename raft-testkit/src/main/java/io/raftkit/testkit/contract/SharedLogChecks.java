@@ -159,7 +159,7 @@ final class SharedLogChecks {
                 log.close(group);
             } else {
                 LogStoreUnderTest replica = log.replica(group, when);
-                var unused = replica.perform(operations.next(replica.current(), replica.floor()));
+                var _ = replica.perform(operations.next(replica.current(), replica.floor()));
                 if (random.nextBoolean()) {
                     log.runDiskLoop();
                 }

@@ -218,7 +218,7 @@ public abstract class SnapshotStoreContract extends ReceivingContract {
             }
         }
         reopen();
-        checkLatest(all.get(all.size() - 1));
+        checkLatest(all.getLast());
     }
 
     /** The store may keep an old snapshot while it is read, but must delete it with the next snapshot after that. */
@@ -334,7 +334,7 @@ public abstract class SnapshotStoreContract extends ReceivingContract {
     @Test
     public final void anotherThreadReadsWholeSnapshotsWhileNewOnesAreTaken() throws Exception {
         take(1, 5000);
-        CompletableFuture<Void> taking = CompletableFuture.runAsync(() -> {
+        CompletableFuture<Void> taking = Threads.run(() -> {
             for (int index = 2; index <= 50; index++) {
                 take(index, 5000);
             }

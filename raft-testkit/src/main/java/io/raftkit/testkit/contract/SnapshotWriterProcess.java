@@ -52,29 +52,35 @@ final class SnapshotWriterProcess implements ChildProcess.Program {
     public void run(RunnerCheck contract, Path directory, int mode) throws IOException {
         SnapshotStore store = ((SnapshotStoreKillContract) contract).claimed(directory);
         long index = store.latest().map(Snapshot::index).orElse(0L);
-        if (mode == STOPS_AFTER_NOTE) {
-            store.saveNote(NOTE);
-            ChildProcess.report(index);
-            ChildProcess.awaitKill(store);
-        } else if (mode == SAVES_NOTES) {
-            for (long number = 1; ; number++) {
-                store.saveNote(note(number));
-                ChildProcess.report(number);
-            }
-        } else if (mode == STOPS_IN_CHECKPOINT) {
-            CheckpointChecks.save(store, NOTE::writeTo);
-            CheckpointChecks.save(store, target -> {
-                ExpectedSnapshot.state(UNFINISHED_BYTES, 1).writeTo(target);
-                ChildProcess.report(0);
+        switch (mode) {
+            case STOPS_AFTER_NOTE -> {
+                store.saveNote(NOTE);
+                ChildProcess.report(index);
                 ChildProcess.awaitKill(store);
-            });
-        } else if (mode == STOPS_BEFORE_COMMIT) {
-            OutputStream output =
-                    store.begin(ExpectedSnapshot.metadata(index + 1)).output();
-            ExpectedSnapshot.state(UNFINISHED_BYTES, index).writeTo(output);
-            output.close();
-            ChildProcess.report(index);
-            ChildProcess.awaitKill(store);
+            }
+            case SAVES_NOTES -> {
+                for (long number = 1; ; number++) {
+                    store.saveNote(note(number));
+                    ChildProcess.report(number);
+                }
+            }
+            case STOPS_IN_CHECKPOINT -> {
+                CheckpointChecks.save(store, NOTE::writeTo);
+                CheckpointChecks.save(store, target -> {
+                    ExpectedSnapshot.state(UNFINISHED_BYTES, 1).writeTo(target);
+                    ChildProcess.report(0);
+                    ChildProcess.awaitKill(store);
+                });
+            }
+            case STOPS_BEFORE_COMMIT -> {
+                OutputStream output =
+                        store.begin(ExpectedSnapshot.metadata(index + 1)).output();
+                ExpectedSnapshot.state(UNFINISHED_BYTES, index).writeTo(output);
+                output.close();
+                ChildProcess.report(index);
+                ChildProcess.awaitKill(store);
+            }
+            default -> {}
         }
         while (true) {
             Runnable close = commit(store, snapshotAt(++index));

@@ -45,7 +45,7 @@ final class StateMachineUnderTest {
 
     /** Applies a command, and returns only its result. */
     Bytes resultOf(CommandLog.Entry entry) {
-        return apply(List.of(entry), (result, events) -> result).get(0);
+        return apply(List.of(entry), (result, events) -> result).getFirst();
     }
 
     private List<Bytes> apply(List<CommandLog.Entry> entries, BiFunction<Bytes, List<Bytes>, Bytes> outcome) {

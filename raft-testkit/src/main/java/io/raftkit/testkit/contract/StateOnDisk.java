@@ -351,7 +351,7 @@ final class StateOnDisk {
         close(when);
         CONTINUES.checkEqual(
                 where + ", after another commit: position",
-                moment.possible().get(0).position(),
+                moment.possible().getFirst().position(),
                 open(when).position());
         close(when);
         closeOthers();

@@ -29,7 +29,7 @@ final class Verification {
     static void checkDamaged(SnapshotStore store, List<ExpectedSnapshot> taken) throws IOException {
         Verifier verifier = Verifiable.of(store);
         if (!verifier.equals(Verifier.NONE)) {
-            var unused = verifier.verify();
+            var _ = verifier.verify();
             List<Snapshot> listed = store.list();
             taken.stream()
                     .filter(each -> listed.contains(each.snapshot()))

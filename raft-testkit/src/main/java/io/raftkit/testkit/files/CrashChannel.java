@@ -165,7 +165,7 @@ final class CrashChannel extends FileChannel {
     @Override
     public long position() throws IOException {
         synchronized (device) {
-            var unused = file();
+            var _ = file();
             return position;
         }
     }
@@ -173,7 +173,7 @@ final class CrashChannel extends FileChannel {
     @Override
     public FileChannel position(long newPosition) throws IOException {
         synchronized (device) {
-            var unused = file();
+            var _ = file();
             position = newPosition;
             return this;
         }

@@ -108,11 +108,10 @@ final class CrashPath implements Path {
     public Path normalize() {
         List<String> normal = new ArrayList<>();
         for (String name : names) {
-            boolean isUp = name.equals("..")
-                    && !normal.isEmpty()
-                    && !normal.get(normal.size() - 1).equals("..");
+            boolean isUp =
+                    name.equals("..") && !normal.isEmpty() && !normal.getLast().equals("..");
             if (isUp) {
-                normal.remove(normal.size() - 1);
+                normal.removeLast();
             } else if (!name.equals(".")) {
                 normal.add(name);
             }

@@ -81,7 +81,7 @@ final class CrashProvider extends FileSystemProvider {
 
     private static String name(Path path) {
         List<String> names = CrashPath.of(path.normalize()).names();
-        return names.get(names.size() - 1);
+        return names.getLast();
     }
 
     @Override
@@ -204,7 +204,7 @@ final class CrashProvider extends FileSystemProvider {
                 : Set.of(StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW);
         try (FileChannel from = newFileChannel(source, Set.of(StandardOpenOption.READ));
                 FileChannel to = newFileChannel(target, how)) {
-            var unused = to.transferFrom(from, 0, from.size());
+            var _ = to.transferFrom(from, 0, from.size());
         }
     }
 
@@ -255,7 +255,7 @@ final class CrashProvider extends FileSystemProvider {
     @Override
     public void checkAccess(Path path, AccessMode... modes) throws IOException {
         synchronized (files.device()) {
-            var unused = node(path);
+            var _ = node(path);
         }
     }
 

@@ -288,7 +288,7 @@ public final class AppendList implements Checker {
             if (witness != null && !shown.contains(witness)) {
                 shown.add(witness);
             }
-            long last = Math.max(end, shown.get(shown.size() - 1).returned());
+            long last = Math.max(end, shown.getLast().returned());
             List<Operation> prefix =
                     operations.stream().filter(each -> each.invoked() <= last).toList();
             String title = (key == null ? "" : '"' + key + "\", ") + "an append-only list";

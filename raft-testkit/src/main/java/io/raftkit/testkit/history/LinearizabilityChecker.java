@@ -102,7 +102,7 @@ public final class LinearizabilityChecker<S> implements Checker {
                     .add(operation);
         }
         if (objects.size() > 1 && objects.firstKey() == null) {
-            Operation nameless = objects.firstEntry().getValue().get(0);
+            Operation nameless = objects.firstEntry().getValue().getFirst();
             throw new IllegalArgumentException("operation " + nameless.number() + " (" + nameless
                     + ") names no object, but others do: set the key of every call");
         }
@@ -111,7 +111,7 @@ public final class LinearizabilityChecker<S> implements Checker {
 
     /** The verdict on one object; null if its operations are linearizable. */
     private @Nullable Verdict judge(List<Operation> operations) {
-        String key = model.partition(operations.get(0));
+        String key = model.partition(operations.getFirst());
         Verdict refused = outcomes == null ? null : refusedButCommitted(key, operations, outcomes);
         if (refused != null) {
             return refused;

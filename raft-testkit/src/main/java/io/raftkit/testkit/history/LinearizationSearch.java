@@ -169,7 +169,7 @@ final class LinearizationSearch<S> {
         long limit = candidates(step);
         barrier = Math.max(barrier, limit);
         int required = next.size();
-        if (required == 0 || !isRead(next.get(0))) {
+        if (required == 0 || !isRead(next.getFirst())) {
             optionals(step, limit);
         }
         for (int i = next.size() - 1; i >= required; i--) {
@@ -279,7 +279,7 @@ final class LinearizationSearch<S> {
     }
 
     private void note(SearchNode<S> step) {
-        int best = farthest.isEmpty() ? -1 : farthest.get(0).done();
+        int best = farthest.isEmpty() ? -1 : farthest.getFirst().done();
         if (step.done() > best) {
             farthest.clear();
         }

@@ -224,22 +224,22 @@ public final class Models {
         @Override
         public @Nullable List<@Nullable Object> step(List<@Nullable Object> state, Operation operation) {
             Call call = operation.call();
-            switch (call.action()) {
+            return switch (call.action()) {
                 case Call.ENQUEUE -> {
                     List<@Nullable Object> next = new ArrayList<>(state.size() + 1);
                     next.addAll(state);
                     next.add(call.input());
-                    return Collections.unmodifiableList(next);
+                    yield Collections.unmodifiableList(next);
                 }
                 case Call.DEQUEUE -> {
                     if (state.isEmpty()) {
-                        return operation.allows(null) ? state : null;
+                        yield operation.allows(null) ? state : null;
                     }
                     List<@Nullable Object> rest = new ArrayList<>(state.subList(1, state.size()));
-                    return operation.allows(state.get(0)) ? Collections.unmodifiableList(rest) : null;
+                    yield operation.allows(state.get(0)) ? Collections.unmodifiableList(rest) : null;
                 }
                 default -> throw Models.unknown(this, call);
-            }
+            };
         }
 
         @Override

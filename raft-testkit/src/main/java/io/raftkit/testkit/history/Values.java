@@ -62,21 +62,20 @@ final class Values {
     }
 
     private static void append(StringBuilder text, @Nullable Object value, BiConsumer<StringBuilder, String> quote) {
-        if (value == null) {
-            text.append("nil");
-        } else if (value instanceof String string) {
-            quote.accept(text, string);
-        } else if (value instanceof List<?> list) {
-            text.append('[');
-            String separator = "";
-            for (Object each : list) {
-                text.append(separator);
-                append(text, each, quote);
-                separator = " ";
+        switch (value) {
+            case null -> text.append("nil");
+            case String string -> quote.accept(text, string);
+            case List<?> list -> {
+                text.append('[');
+                String separator = "";
+                for (Object each : list) {
+                    text.append(separator);
+                    append(text, each, quote);
+                    separator = " ";
+                }
+                text.append(']');
             }
-            text.append(']');
-        } else {
-            text.append(value);
+            default -> text.append(value);
         }
     }
 

@@ -33,7 +33,7 @@ final class Replay {
         if (belowTest.size() == stack.size()) {
             return "run the same test or program again with " + properties;
         }
-        StackFrame test = belowTest.get(belowTest.size() - 1);
+        StackFrame test = belowTest.getLast();
         String type = test.getClassName().substring(test.getClassName().lastIndexOf('.') + 1);
         return "mvn test '-Dtest=" + type + "#" + method(test) + "' " + properties
                 + " -Dsurefire.failIfNoSpecifiedTests=false";

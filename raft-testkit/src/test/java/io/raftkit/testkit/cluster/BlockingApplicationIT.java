@@ -151,7 +151,7 @@ class BlockingApplicationIT {
                     Session.ask(node, session.prepare(Bytes.EMPTY).handle(), maxWait),
                     node.propose(Bytes.EMPTY),
                     node.query(Bytes.EMPTY, Consistency.atLeast(1_000)))) {
-                var unused = request.whenComplete((result, failure) -> {
+                var _ = request.whenComplete((result, failure) -> {
                     fired.incrementAndGet();
                     if (!Thread.currentThread().equals(test)) {
                         await(blocked);
@@ -178,7 +178,7 @@ class BlockingApplicationIT {
         }));
         RaftNode first = cluster.leader();
         blocking.add(first.id());
-        var unused = Session.open(first).thenCompose(session -> session.propose(Bytes.utf8("a")));
+        var _ = Session.open(first).thenCompose(session -> session.propose(Bytes.utf8("a")));
         cluster.await("the state machine to block", () -> applying.getCount() == 0);
         cluster.await("another node to lead", () -> !cluster.leader().equals(first));
     }
@@ -198,7 +198,7 @@ class BlockingApplicationIT {
             }
         });
         for (int i = 0; i < 10; i++) {
-            var unused = node.propose(Bytes.utf8("a"));
+            var _ = node.propose(Bytes.utf8("a"));
         }
         await(applying);
         CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS).execute(blocked::countDown);

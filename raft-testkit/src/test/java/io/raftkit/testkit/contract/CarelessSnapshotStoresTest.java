@@ -367,7 +367,7 @@ class CarelessSnapshotStoresTest {
                 @Override
                 public void claim(GroupId group, NodeId node) {
                     assertThat(place).as("the place of an earlier claim()").isNull();
-                    place = places.computeIfAbsent(group + "/" + node, unused -> new MemorySnapshotStore());
+                    place = places.computeIfAbsent(group + "/" + node, _ -> new MemorySnapshotStore());
                 }
 
                 private SnapshotStore place() {

@@ -101,7 +101,7 @@ final class FlawedLog implements BlockingLog {
     private void lock() throws IOException {
         FileChannel taken = FileChannel.open(directory.resolve("lock"), CREATE, WRITE);
         try {
-            var unused = taken.tryLock();
+            var _ = taken.tryLock();
         } catch (OverlappingFileLockException e) {
             taken.close();
             throw new StorageException(directory + " is in use", e);

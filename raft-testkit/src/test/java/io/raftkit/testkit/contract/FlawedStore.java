@@ -68,7 +68,7 @@ final class FlawedStore implements LogStore {
 
     private void leakAFile() {
         try {
-            var unused = Files.newOutputStream(directory.resolve("leaked"));
+            var _ = Files.newOutputStream(directory.resolve("leaked"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -113,7 +113,7 @@ final class FlawedStore implements LogStore {
 
     private CompletionStage<Void> told(CompletionStage<Void> stage, List<LogEntry> entries) {
         CompletableFuture<Void> told = new CompletableFuture<>();
-        var unused = stage.whenComplete((done, failure) -> {
+        var _ = stage.whenComplete((done, failure) -> {
             if (failure != null && String.valueOf(failure.getMessage()).contains("No space left")) {
                 findsNoRoom(told, failure);
                 return;

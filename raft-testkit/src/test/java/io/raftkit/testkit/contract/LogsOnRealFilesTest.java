@@ -21,7 +21,7 @@ class LogsOnRealFilesTest {
     static final class UsesJavaIo extends DurableLogStoreContract {
         @Override
         protected LogStore open(Path directory) {
-            var unused = directory.toFile();
+            var _ = directory.toFile();
             return new MemoryLogStore();
         }
     }

@@ -12,6 +12,6 @@ class MemoryLogStoreContractTest extends LogStoreContract {
 
     @Override
     protected LogStore open(Path directory) {
-        return stores.computeIfAbsent(directory, unused -> new MemoryLogStore());
+        return stores.computeIfAbsent(directory, _ -> new MemoryLogStore());
     }
 }

@@ -12,6 +12,6 @@ class MemorySharedLogContractTest extends SharedLogContract {
 
     @Override
     protected SharedLog openShared(Path directory) {
-        return stores.computeIfAbsent(directory, unused -> new MemorySharedLog());
+        return stores.computeIfAbsent(directory, _ -> new MemorySharedLog());
     }
 }

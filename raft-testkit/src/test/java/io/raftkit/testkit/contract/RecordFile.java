@@ -119,9 +119,9 @@ final class RecordFile {
 
     void write(ByteBuffer record) throws IOException {
         record.rewind().putLong(8, synced).putInt(4, checksum(end, record));
-        int unused = channel.write(record, end);
+        var _ = channel.write(record, end);
         while (record.hasRemaining() && !has(Flaw.IGNORES_SHORT_WRITES)) {
-            unused = channel.write(record, end + record.position());
+            var _ = channel.write(record, end + record.position());
         }
         end += record.capacity();
     }

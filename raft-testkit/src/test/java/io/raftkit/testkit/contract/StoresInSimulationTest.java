@@ -56,7 +56,7 @@ class StoresInSimulationTest {
     private static String firstFinding(Flaw flaw) {
         for (long seed = 0; seed < MOST_SEEDS; seed++) {
             try {
-                var unused = run(seed, flaw);
+                var _ = run(seed, flaw);
             } catch (AssertionError found) {
                 assertThat(run(seed, Flaw.NONE).acknowledged())
                         .as("seed %d without the flaw", seed)

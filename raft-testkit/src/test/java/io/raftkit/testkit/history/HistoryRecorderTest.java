@@ -21,7 +21,7 @@ class HistoryRecorderTest {
         CompletableFuture<String> request = new CompletableFuture<>();
         List<History> seen = new ArrayList<>();
         CompletableFuture<String> answer = recorder.command("c1", Call.write(3), () -> request, text -> null);
-        var unused = answer.thenRun(() -> seen.add(recorder.history()));
+        var _ = answer.thenRun(() -> seen.add(recorder.history()));
         assertThat(recorder.history().operations()).containsExactly(open(1, Call.write(3)));
 
         request.complete("done");

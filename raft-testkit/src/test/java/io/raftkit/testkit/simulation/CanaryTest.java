@@ -142,7 +142,7 @@ class CanaryTest {
     private static String firstFinding(long from, LongFunction<Simulation> broken, Predicate<String> pendingTargets) {
         for (long seed = from; seed < from + MAX_SEEDS; seed++) {
             try {
-                SimulationReport unused = broken.apply(seed).run();
+                var _ = broken.apply(seed).run();
             } catch (AssertionError violation) {
                 String finding = Objects.requireNonNull(violation.getMessage());
                 if (pendingTargets.test(finding)) {
@@ -161,7 +161,7 @@ class CanaryTest {
 
         @Override
         public CompletionStage<Void> write(LogWrite write) {
-            var unused = super.write(write);
+            var _ = super.write(write);
             return CompletableFuture.completedStage(null);
         }
     }

@@ -172,7 +172,7 @@ class ClientHistoryTest {
     private static String firstFinding(Supplier<StateMachine> machines) {
         for (long seed = 0; seed < MAX_SEEDS; seed++) {
             try {
-                SimulationReport unused = of(seed, machines)
+                var _ = of(seed, machines)
                         .linearizable(Models.keyValues(), new Words())
                         .run();
             } catch (AssertionError violation) {

@@ -52,7 +52,7 @@ class PageTest {
     @Test
     void aPageLoadsNothing() throws IOException {
         Path file = directory.resolve("run.html");
-        SimulationReport unused = Simulation.of(1).page(file).run();
+        var _ = Simulation.of(1).page(file).run();
         String page = Files.readString(file);
 
         assertThat(page)
@@ -66,7 +66,7 @@ class PageTest {
     @Test
     void hostilePayloadsStayText() throws IOException {
         Path file = directory.resolve("run.html");
-        SimulationReport unused = Simulation.of(1)
+        var _ = Simulation.of(1)
                 .faults(FaultProfile.NONE)
                 .nodes(3)
                 .duration(Duration.ofSeconds(2))

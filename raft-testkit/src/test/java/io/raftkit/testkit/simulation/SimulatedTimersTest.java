@@ -53,7 +53,7 @@ class SimulatedTimersTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void timersFireOnHosts(long seed) {
-        HostSimulationReport unused = HostSimulation.of(seed)
+        var _ = HostSimulation.of(seed)
                 .stateMachine(this::alarms)
                 .commands(random -> Alarms.in(Duration.ofSeconds(2)))
                 .run();

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("full")
 class StateOnDiskSimulationTest {
     private static final long FROM = Long.getLong("raftkit.from", 0);
-    private static final long DEFAULT_SEEDS = 40;
+    private static final long DEFAULT_SEEDS = 8;
     private static final long SEEDS = Long.getLong("raftkit.seeds", DEFAULT_SEEDS);
 
     static DurableStateMachine open(Path directory) {

@@ -31,7 +31,7 @@ final class DuplicateWatch extends ChannelInboundHandlerAdapter {
             DuplicateWatch watch = new DuplicateWatch(context.log(), connected, refused);
             channel.pipeline().addFirst(watch);
             long graceNanos = context.options().idleTimeout().toNanos() / 3; // the interval of keep-alives
-            var unused = channel.eventLoop().schedule(watch::endGrace, graceNanos, TimeUnit.NANOSECONDS);
+            var _ = channel.eventLoop().schedule(watch::endGrace, graceNanos, TimeUnit.NANOSECONDS);
         }
     }
 

@@ -93,7 +93,7 @@ class HostileConnectionIT {
                 arguments("this is n1, not n2", hello(N2, N2)),
                 arguments("this is n1 itself", hello(N1, N1)),
                 arguments(
-                        "speaks protocol versions 2 to 3, not 4 to 9",
+                        "speaks protocol versions 3 to 3, not 4 to 9",
                         new Hello(future, GroupId.DEFAULT, CLUSTER, from, N1, INCARNATION)));
     }
 

@@ -100,7 +100,7 @@ class NetworkThreadIT {
                 .start()) {
             CompletableFuture<?> waiting = node.events(1);
 
-            var unused = transport.nodeLoop().close();
+            var _ = transport.nodeLoop().close();
 
             assertThatThrownBy(waiting::join)
                     .hasCauseInstanceOf(NodeStoppedException.class)

@@ -144,7 +144,7 @@ abstract class OnePeer {
     }
 
     static Welcome welcome(NodeId from, ClusterId cluster) {
-        return new Welcome(2, GroupId.DEFAULT, cluster, from, INCARNATION);
+        return new Welcome(3, GroupId.DEFAULT, cluster, from, INCARNATION);
     }
 
     /** Dials now, without waiting for the end of the backoff. */

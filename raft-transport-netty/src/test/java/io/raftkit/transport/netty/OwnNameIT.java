@@ -44,7 +44,7 @@ class OwnNameIT {
         long period = 2 * OPTIONS.maxReconnectDelay().toNanos();
         for (int i = 0; i < 3; i++) {
             CompletableFuture<Boolean> due = new CompletableFuture<>();
-            var unused = transport.nodeLoop().loop().schedule(() -> due.complete(true), period, TimeUnit.NANOSECONDS);
+            var _ = transport.nodeLoop().loop().schedule(() -> due.complete(true), period, TimeUnit.NANOSECONDS);
             due.join();
         }
         return transport.risks();

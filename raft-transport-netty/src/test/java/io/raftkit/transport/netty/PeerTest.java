@@ -167,9 +167,9 @@ class PeerTest extends OnePeer {
         for (Welcome wrong : List.of(
                 welcome(STRANGER, CLUSTER),
                 welcome(N2, OTHER_CLUSTER),
-                new Welcome(1, GroupId.DEFAULT, CLUSTER, N2, INCARNATION),
+                new Welcome(2, GroupId.DEFAULT, CLUSTER, N2, INCARNATION),
                 new Welcome(4, GroupId.DEFAULT, CLUSTER, N2, INCARNATION),
-                new Welcome(2, GroupId.of("other"), CLUSTER, N2, INCARNATION))) {
+                new Welcome(3, GroupId.of("other"), CLUSTER, N2, INCARNATION))) {
             dial();
             answer(wrong);
             assertThat(last().isOpen()).isFalse();

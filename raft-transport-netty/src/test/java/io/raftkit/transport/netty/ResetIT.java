@@ -56,7 +56,7 @@ class ResetIT extends TwoServers {
     @Test
     void aServerResetsItsConnectionAfterEachByteOfItsWelcome() throws Exception {
         byte[] welcome =
-                frames(HandshakeCodec.encode(new Welcome(2, GroupId.DEFAULT, CLUSTER, STRANGER, Messages.INCARNATION)));
+                frames(HandshakeCodec.encode(new Welcome(3, GroupId.DEFAULT, CLUSTER, STRANGER, Messages.INCARNATION)));
         try (ServerSocket listening = LoopbackPorts.listen()) {
             Endpoint stranger = new Endpoint(STRANGER, "127.0.0.1:" + listening.getLocalPort());
             one.transport.reconfigure(CLUSTER, List.of(one.endpoint(), two.endpoint(), stranger), List.of());

@@ -31,18 +31,28 @@ class RollingUpgradeIT {
         LeakRecorder.assertNothingLeaked();
     }
 
-    /** Release 0.9.0 offers these versions. */
+    /** Release 0.10.0 offers these versions. */
     @Test
     void theLastReleaseIsAnsweredInItsVersion() throws Exception {
         try (TestServer one = TestServer.start(N1)) {
             one.join(CLUSTER, one.endpoint(), closed(STRANGER));
             try (RawConnection older = RawConnection.to(one)) {
-                assertThat(older.greet(offering(new Versions(1, 2))))
+                assertThat(older.greet(offering(new Versions(2, 3))))
                         .isInstanceOfSatisfying(
                                 Welcome.class,
-                                welcome -> assertThat(welcome.version()).isEqualTo(2));
+                                welcome -> assertThat(welcome.version()).isEqualTo(3));
                 older.writeFrame(MessageCodec.encode(numbered(1)).toBytes());
                 assertThat(number(one.next(STRANGER))).isEqualTo(1);
+            }
+        }
+    }
+
+    @Test
+    void earlierReleasesAreRefused() throws Exception {
+        try (TestServer one = TestServer.start(N1)) {
+            one.join(CLUSTER, one.endpoint(), closed(STRANGER));
+            try (RawConnection older = RawConnection.to(one)) {
+                assertThat(older.greet(offering(new Versions(1, 2)))).asString().contains("3 to 3, not 1 to 2");
             }
         }
     }

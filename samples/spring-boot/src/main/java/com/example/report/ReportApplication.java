@@ -17,7 +17,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 public class ReportApplication {
     private static final Logger LOG = LoggerFactory.getLogger(ReportApplication.class);
 
-    public static void main(String[] arguments) {
+    static void main(String[] arguments) {
         SpringApplication.run(ReportApplication.class, arguments);
     }
 

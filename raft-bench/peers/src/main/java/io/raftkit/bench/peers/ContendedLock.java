@@ -83,7 +83,7 @@ public final class ContendedLock implements RemoteLibrary {
     private record Contender(RaftClient client, Coordination coordination, FencedLock lock) implements Requester {
         @Override
         public void submit(byte[] command, Completion completion) {
-            var unused = lock.acquireAsync()
+            var _ = lock.acquireAsync()
                     .thenCompose(Held::release)
                     .whenComplete((released, failure) -> completion.done(failure));
         }

@@ -17,12 +17,12 @@ record MicroRaftMember(RaftNode node, MicroRaftTransport transport, QueryPolicy 
 
     @Override
     public void submit(byte[] command, Completion completion) {
-        var unused = node.replicate(command).whenComplete((result, failure) -> completion.done(failure));
+        var _ = node.replicate(command).whenComplete((result, failure) -> completion.done(failure));
     }
 
     @Override
     public void read(long key, Completion completion) {
-        var unused = node.query(key, policy, Optional.empty(), Optional.empty())
+        var _ = node.query(key, policy, Optional.empty(), Optional.empty())
                 .whenComplete((result, failure) -> completion.done(failure));
     }
 

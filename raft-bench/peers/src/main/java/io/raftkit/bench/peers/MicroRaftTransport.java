@@ -89,7 +89,7 @@ final class MicroRaftTransport implements Transport, AutoCloseable {
             frame.writeInt(0);
             codec.encode(message, frame);
             frame.setInt(0, frame.readableBytes() - LENGTH_BYTES);
-            var unused = channel.writeAndFlush(frame, channel.voidPromise());
+            var _ = channel.writeAndFlush(frame, channel.voidPromise());
         }
     }
 

@@ -71,7 +71,7 @@ final class RatisMember implements Member {
 
     private void request(ByteString content, RaftClientRequest.Type type, Completion completion) {
         try {
-            var unused = send(Message.valueOf(content), type).whenComplete((reply, failure) -> {
+            var _ = send(Message.valueOf(content), type).whenComplete((reply, failure) -> {
                 boolean refused = failure == null && !reply.isSuccess();
                 completion.done(refused ? new IllegalStateException(reply.toString()) : failure);
             });

@@ -104,14 +104,15 @@ public final class PerformancePage {
                 .mapToDouble(Report::mostForeignCpuPercent)
                 .max()
                 .orElse(0);
-        values.put("machine", machines.isEmpty() ? "unknown" : machines.get(0));
+        values.put("machine", machines.isEmpty() ? "unknown" : machines.getFirst());
         values.put(
-                "processor", reports.isEmpty() ? "?" : reports.get(0).machine().processor());
+                "processor",
+                reports.isEmpty() ? "?" : reports.getFirst().machine().processor());
         values.put(
                 "cores",
                 reports.isEmpty()
                         ? "?"
-                        : String.valueOf(reports.get(0).machine().cores()));
+                        : String.valueOf(reports.getFirst().machine().cores()));
         values.put(
                 "sync",
                 syncs.length == 0
@@ -128,7 +129,7 @@ public final class PerformancePage {
     /** Formats a table as Markdown without padding, which would make each line as long as the longest. */
     private static String markdown(TextTable table) {
         List<List<String>> rows = table.rows();
-        if (rows.size() < 2 || rows.get(0).size() < 2) {
+        if (rows.size() < 2 || rows.getFirst().size() < 2) {
             return "Not measured.";
         }
         return table.toString().strip().replaceAll(" +", " ").replaceAll("-{4,}", "---");

@@ -271,7 +271,7 @@ final class PerformanceTables {
         TextTable table = new TextTable();
         for (String[] cells : rows) {
             table.row(IntStream.range(0, cells.length)
-                    .filter(column -> !List.of(omitted).contains(rows.get(0)[column].strip()))
+                    .filter(column -> !List.of(omitted).contains(rows.getFirst()[column].strip()))
                     .mapToObj(column -> cells[column].strip())
                     .toList());
         }

@@ -31,7 +31,7 @@ final class Rounding {
         for (int row = 0; row < rows.size(); row++) {
             List<String> cells = new ArrayList<>(rows.get(row));
             for (int column = 1; column < cells.size(); column++) {
-                if (row > 0 && !EXACT.contains(rows.get(0).get(column))) {
+                if (row > 0 && !EXACT.contains(rows.getFirst().get(column))) {
                     cells.set(column, of(cells.get(column)));
                 }
             }

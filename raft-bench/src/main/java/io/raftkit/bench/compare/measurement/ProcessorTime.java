@@ -50,7 +50,7 @@ public final class ProcessorTime {
 
     private static long sum(int... columns) throws IOException {
         String[] ticks =
-                Files.readAllLines(Path.of("/proc/stat")).get(0).strip().split("\\s+", -1);
+                Files.readAllLines(Path.of("/proc/stat")).getFirst().strip().split("\\s+", -1);
         return IntStream.of(columns)
                         .mapToLong(column -> Long.parseLong(ticks[column]))
                         .sum()

@@ -66,7 +66,7 @@ public final class Workload {
      * @throws UsageException if there is none with this name
      */
     static void requireKnown(String name) {
-        int unused = readPercent(name);
+        var _ = readPercent(name);
     }
 
     private static int readPercent(String name) {

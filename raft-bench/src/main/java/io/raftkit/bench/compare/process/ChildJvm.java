@@ -1,6 +1,5 @@
 package io.raftkit.bench.compare.process;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkit.bench.compare.MemberConfig;
 import io.raftkit.bench.compare.OtherBuild;
 import io.raftkit.bench.compare.RaftLibrary;
@@ -18,6 +17,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * A JVM that runs one server of a cluster. The parent uses an instance, and the child's main class the static methods.
@@ -66,9 +66,7 @@ final class ChildJvm {
                     .redirectError(errors)
                     .start();
             ChildJvm child = new ChildJvm("n" + (config.self() + 1), process, errors.file(), lines);
-            Thread reader = new Thread(child::readLines, "output of " + child.name);
-            reader.setDaemon(true);
-            reader.start();
+            Thread.ofPlatform().name("output of " + child.name).daemon().start(child::readLines);
             return child;
         }
     }

@@ -47,9 +47,7 @@ final class DelayingProxy implements AutoCloseable {
     }
 
     private static void start(String name, Runnable task) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().name(name).daemon().start(task);
     }
 
     private void accept() {

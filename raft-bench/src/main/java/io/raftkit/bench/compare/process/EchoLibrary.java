@@ -63,7 +63,7 @@ public final class EchoLibrary implements RemoteLibrary {
     private static final class Echo extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object bytes) {
-            var unused = context.write(bytes, context.voidPromise());
+            var _ = context.write(bytes, context.voidPromise());
         }
 
         @Override

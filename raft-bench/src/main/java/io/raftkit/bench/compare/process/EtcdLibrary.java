@@ -1,7 +1,5 @@
 package io.raftkit.bench.compare.process;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.raftkit.bench.cluster.Completion;
@@ -27,6 +25,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The program {@code etcd} on the PATH, 3.4 or later, with clients over gRPC. */
 public final class EtcdLibrary implements RemoteLibrary {
@@ -102,7 +102,7 @@ public final class EtcdLibrary implements RemoteLibrary {
     /** Transfers leadership between the servers with these client addresses, and returns whether etcd has done so. */
     public static boolean transfer(String leader, String target) throws IOException {
         String id =
-                post(target, "status", "{}").path("header").path("member_id").asText();
+                post(target, "status", "{}").path("header").path("member_id").asString("");
         return !post(leader, "transfer-leadership", "{\"targetID\": \"" + id + "\"}")
                 .has("error");
     }
@@ -170,7 +170,7 @@ public final class EtcdLibrary implements RemoteLibrary {
 
         private void sendControl(ChannelHandlerContext context) {
             if (control.position() > 0) {
-                var unused = context.writeAndFlush(context.alloc().ioBuffer().writeBytes(control.flip()));
+                var _ = context.writeAndFlush(context.alloc().ioBuffer().writeBytes(control.flip()));
                 control.clear();
             }
         }

@@ -47,7 +47,7 @@ final class GroupLeaders implements Member {
     private Member leaderOf(long key) {
         int group = (int) (key % leaders.length());
         if (ThreadLocalRandom.current().nextInt(REQUESTS_PER_CHECK) == 0) {
-            boolean unused = findLeader(group);
+            var _ = findLeader(group);
         }
         return leaders.get(group);
     }

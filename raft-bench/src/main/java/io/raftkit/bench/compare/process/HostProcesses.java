@@ -90,7 +90,7 @@ public final class HostProcesses implements AutoCloseable {
     public void restart(int host) throws IOException, InterruptedException {
         hosts.get(host).kill();
         hosts.set(host, start(host));
-        BitSet unused = leads(host);
+        var _ = leads(host);
     }
 
     @Override

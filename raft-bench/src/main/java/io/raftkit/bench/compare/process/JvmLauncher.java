@@ -53,7 +53,7 @@ public record JvmLauncher(Path directory, List<String> options) {
                             new RunningContender(scenarios, Files.createTempDirectory(scratch.path(), "contender-"));
                     started.add(contender);
                     if (takesTurns) {
-                        System.out.println("warming up " + scenarios.get(0).contender());
+                        System.out.println("warming up " + scenarios.getFirst().contender());
                     }
                     contender.start(this, takesTurns);
                     contender.takeTurn();

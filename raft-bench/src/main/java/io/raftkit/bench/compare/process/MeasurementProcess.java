@@ -1,6 +1,5 @@
 package io.raftkit.bench.compare.process;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkit.bench.cluster.Leadership;
 import io.raftkit.bench.cluster.LoadGenerator;
 import io.raftkit.bench.cluster.LoadGenerator.Latencies;
@@ -33,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Main class of a JVM that measures one library and exits, so that no library runs with the heap, caches and compiled
@@ -151,14 +151,14 @@ public final class MeasurementProcess {
         RaftLibrary library = OtherBuild.libraryOf(scenario.contender());
         Leadership leadership = prepare(scenario, cluster);
         // Read the counters once in advance, because the slow first reading would be late for the window.
-        var unusedCosts = ProcessCosts.now(scenario.setup());
-        var unusedCounts = new Counters().read();
+        var _ = ProcessCosts.now(scenario.setup());
+        var _ = new Counters().read();
         boolean warmsUpFirst = scenarios.size() > 1 || gate != NO_GATE;
         if (warmsUpFirst) {
             List<Scenario> distinct = scenarios.stream().distinct().toList();
             for (Scenario each : distinct) {
                 Supplier<Window> part = () -> Window.startingNow(0, warmUpMillis / distinct.size());
-                var unused = run(each, generators(library, each, leadership), part, cluster);
+                var _ = run(each, generators(library, each, leadership), part, cluster);
             }
         }
         List<Measurement> results = new ArrayList<>();

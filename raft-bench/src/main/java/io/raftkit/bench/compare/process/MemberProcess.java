@@ -20,7 +20,7 @@ final class MemberProcess {
 
     public static void main(String[] arguments) {
         ChildJvm.exitWithParent();
-        ChildJvm.run(arguments, (library, config, unused) -> watch(library.start(config)));
+        ChildJvm.run(arguments, (library, config, _) -> watch(library.start(config)));
     }
 
     private static void watch(Member member) throws InterruptedException {

@@ -46,7 +46,7 @@ abstract class NettyRequester extends ByteToMessageDecoder implements Requester 
         channel.eventLoop().execute(() -> {
             ByteBuf request = channel.alloc().ioBuffer();
             pending.put(encoder.applyAsInt(request), completion);
-            var unused = channel.writeAndFlush(request, channel.voidPromise());
+            var _ = channel.writeAndFlush(request, channel.voidPromise());
             if (!channel.isActive()) {
                 failAll(new ClosedChannelException());
             }
@@ -63,7 +63,7 @@ abstract class NettyRequester extends ByteToMessageDecoder implements Requester 
     @Override
     public final void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         failAll(cause);
-        var unused = context.close();
+        var _ = context.close();
     }
 
     @Override

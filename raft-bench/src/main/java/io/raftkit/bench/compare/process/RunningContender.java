@@ -1,6 +1,5 @@
 package io.raftkit.bench.compare.process;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkit.bench.compare.MemberConfig;
 import io.raftkit.bench.compare.RaftLibrary;
 import io.raftkit.bench.compare.measurement.ClusterJvms;
@@ -17,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.ObjectMapper;
 
 /** The launcher's view of the JVMs that run {@link MeasurementProcess} for one contender (a measured library). */
 final class RunningContender implements AutoCloseable {
@@ -56,7 +56,7 @@ final class RunningContender implements AutoCloseable {
         this.result = directory.resolve("result.json");
         this.log = directory.resolve("log.txt");
         this.gate = new Gate(timeoutMillis(scenarios));
-        this.network = new Network(scenarios.get(0), directory);
+        this.network = new Network(scenarios.getFirst(), directory);
     }
 
     /**
@@ -64,9 +64,9 @@ final class RunningContender implements AutoCloseable {
      * otherwise it measures all windows without a pause.
      */
     void start(JvmLauncher launcher, boolean takesTurns) throws IOException {
-        RaftLibrary library = RaftLibrary.named(scenarios.get(0).contender());
+        RaftLibrary library = RaftLibrary.named(scenarios.getFirst().contender());
         JvmLauncher own = launcher.withOption(ClusterJvms.option(Files.createDirectory(directory.resolve("jvms"))));
-        for (List<MemberConfig> members : byJvm(scenarios.get(0), network.members())) {
+        for (List<MemberConfig> members : byJvm(scenarios.getFirst(), network.members())) {
             List<String> arguments = List.of(
                     JSON.writeValueAsString(scenarios),
                     JSON.writeValueAsString(members),
@@ -77,7 +77,7 @@ final class RunningContender implements AutoCloseable {
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                     .start();
             processes.add(process);
-            var unused = process.onExit().thenRun(() -> {
+            var _ = process.onExit().thenRun(() -> {
                 firstExit.complete(process.exitValue());
                 gate.close();
             });
@@ -158,7 +158,7 @@ final class RunningContender implements AutoCloseable {
     }
 
     private static long timeoutMillis(List<Scenario> scenarios) {
-        Scenario first = scenarios.get(0);
+        Scenario first = scenarios.getFirst();
         long filling = first.setup().filled() ? first.keys() * FILL_MILLIS_PER_KEY : first.keys() / ACCOUNTS_PER_MILLI;
         return STARTUP_MILLIS
                 + filling

@@ -58,7 +58,7 @@ final class ServingProcess implements RunningServer {
 
     @Override
     public void requireNoFailure() {
-        var unused = isLeader();
+        var _ = isLeader();
     }
 
     /** Lets the child exit by itself, so that profilers write their files. */

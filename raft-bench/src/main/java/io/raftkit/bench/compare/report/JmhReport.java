@@ -1,6 +1,5 @@
 package io.raftkit.bench.compare.report;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkit.bench.compare.CostProfiler;
 import io.raftkit.bench.compare.JmhRun;
 import java.util.ArrayList;
@@ -14,6 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import tools.jackson.databind.JsonNode;
 
 /** The JSON results of JMH as text and as a page, with the conditions that {@link JmhRun} has recorded in them. */
 public final class JmhReport {
@@ -43,15 +43,15 @@ public final class JmhReport {
             result.path(MACHINE)
                     .properties()
                     .forEach(fact ->
-                            conditions.put(fact.getKey(), fact.getValue().asText()));
+                            conditions.put(fact.getKey(), fact.getValue().asString("")));
             conditions.putIfAbsent("machine", "not recorded");
             conditions.put(
                     "JDK",
-                    result.path("vmName").asText() + " "
-                            + result.path("vmVersion").asText());
+                    result.path("vmName").asString("") + " "
+                            + result.path("vmVersion").asString(""));
             conditions.putIfAbsent(
                     "JVM options",
-                    all(result.path("jvmArgs")).map(JsonNode::asText).collect(Collectors.joining(" ")));
+                    all(result.path("jvmArgs")).map(JsonNode::asString).collect(Collectors.joining(" ")));
         }
         double othersPercent = all(results)
                 .mapToDouble(result -> result.path("secondaryMetrics")
@@ -78,7 +78,7 @@ public final class JmhReport {
 
     /** A part of the benchmark's name, from the end: 1 is the method, and 2 its class. */
     private static String name(JsonNode result, int fromEnd) {
-        String[] parts = result.path("benchmark").asText().split("\\.", -1);
+        String[] parts = result.path("benchmark").asString("").split("\\.", -1);
         return parts[Math.max(0, parts.length - fromEnd)];
     }
 
@@ -103,7 +103,7 @@ public final class JmhReport {
             table.row(
                     own.isEmpty() ? method : "",
                     String.join(", ", own),
-                    mode(result.path("mode").asText()),
+                    mode(result.path("mode").asString("")),
                     withUnit(score, method.equals("requests") ? "requests" : "operations"),
                     number(score.path("scoreError")),
                     number(secondary.path(CostProfiler.CPU).path("score")));
@@ -120,8 +120,8 @@ public final class JmhReport {
         for (JsonNode result : appends) {
             JsonNode median = result.path("secondaryMetrics").path("p0.50"); // the mean includes compactions
             double micros = microsPerOperation(median.isMissingNode() ? result.path("primaryMetric") : median);
-            if (micros < result.path(SYNC_MICROS).asDouble() / 2) {
-                fastest.merge(result.path("params").path("log").asText(), micros, Math::min);
+            if (micros < result.path(SYNC_MICROS).asDouble(0) / 2) {
+                fastest.merge(result.path("params").path("log").asString(""), micros, Math::min);
             }
         }
         fastest.remove("memory");
@@ -132,20 +132,20 @@ public final class JmhReport {
                         + " commands.",
                 log,
                 micros,
-                appends.get(0).path(SYNC_MICROS).asDouble())));
+                appends.get(0).path(SYNC_MICROS).asDouble(0))));
     }
 
     /** Converts a score in a unit such as {@code ops/s} or {@code us/op}; NaN for other units. */
     private static double microsPerOperation(JsonNode metric) {
-        String unit = metric.path("scoreUnit").asText();
+        String unit = metric.path("scoreUnit").asString("");
         double micros = MICROS.getOrDefault(unit.replaceFirst("^ops/|/op$", ""), Double.NaN);
-        double score = metric.path("score").asDouble();
+        double score = metric.path("score").asDouble(Double.NaN);
         return unit.startsWith("ops/") ? micros / score : micros * score;
     }
 
     private static boolean isShown(String name, JsonNode metric) {
-        boolean isNoEvent = metric.path("scoreUnit").asText().equals("#")
-                && metric.path("score").asDouble() == 0;
+        boolean isNoEvent = metric.path("scoreUnit").asString("").equals("#")
+                && metric.path("score").asDouble(Double.NaN) == 0;
         boolean isOtherPercentile = name.matches("p\\d\\.\\d+") && !PERCENTILES.contains(name);
         return !isNoEvent && !isOtherPercentile && !name.equals(CostProfiler.CPU) && !name.equals(CostProfiler.OTHERS);
     }
@@ -154,14 +154,16 @@ public final class JmhReport {
         return result.path("params").properties().stream()
                 .filter(parameter -> !parameter.getKey().equals("dir"))
                 .map(parameter ->
-                        parameter.getKey() + "=" + parameter.getValue().asText())
+                        parameter.getKey() + "=" + parameter.getValue().asString(""))
                 .collect(Collectors.toCollection(ArrayList::new));
     }
 
     /** Formats a score with its unit. Replaces {@code ops}, JMH's unit for every counter, with {@code counted}. */
     private static String withUnit(JsonNode metric, String counted) {
-        String unit =
-                metric.path("scoreUnit").asText().replace("ops/", counted + "/").replace("#", "");
+        String unit = metric.path("scoreUnit")
+                .asString("")
+                .replace("ops/", counted + "/")
+                .replace("#", "");
         return (number(metric.path("score")) + " " + unit).strip();
     }
 

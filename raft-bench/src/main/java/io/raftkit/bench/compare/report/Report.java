@@ -1,19 +1,21 @@
 package io.raftkit.bench.compare.report;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
 import io.raftkit.bench.compare.RaftLibrary;
 import io.raftkit.bench.compare.measurement.Machine;
 import io.raftkit.bench.compare.measurement.Measurement;
 import io.raftkit.bench.compare.measurement.Scenario;
 import io.raftkit.bench.compare.measurement.Setup;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * All results of a command with the conditions of the measurement. The record's components are the fields of
@@ -32,7 +34,9 @@ public record Report(
         List<String> jvm,
         Map<String, RaftLibrary.Settings> contenders,
         List<Measurement> measurements) {
-    private static final ObjectMapper JSON = new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
+    private static final ObjectMapper JSON = JsonMapper.builderWithJackson2Defaults()
+            .enable(SerializationFeature.INDENT_OUTPUT)
+            .build();
 
     /**
      * The conditions under which libraries are compared: a scenario without the library's name. The rate is 0 if it
@@ -61,11 +65,11 @@ public record Report(
     }
 
     public static Report read(Path file) throws IOException {
-        return JSON.readValue(file.toFile(), Report.class);
+        return JSON.readValue(Files.readAllBytes(file), Report.class);
     }
 
     public void write(Path file) throws IOException {
-        JSON.writeValue(file.toFile(), this);
+        Files.write(file, JSON.writeValueAsBytes(this));
     }
 
     /** The most processor time of other processes during a measurement, in percent of one core. */

@@ -169,10 +169,10 @@ public final class ReportTables {
                     .toList();
             for (int i = 1; i < measured.size(); i++) {
                 String names =
-                        measured.get(0).getKey() + " / " + measured.get(i).getKey();
+                        measured.getFirst().getKey() + " / " + measured.get(i).getKey();
                 List<String> cells = new ArrayList<>(List.of(workload(point), load(point), names));
-                cells.addAll(
-                        ratioCells(measured.get(0).getValue(), measured.get(i).getValue()));
+                cells.addAll(ratioCells(
+                        measured.getFirst().getValue(), measured.get(i).getValue()));
                 table.row(cells);
             }
         });
@@ -194,7 +194,7 @@ public final class ReportTables {
     /** Explains the columns of the results. */
     static Map<String, String> legend(TextTable results) {
         Map<String, String> legend = new LinkedHashMap<>(COLUMNS);
-        legend.keySet().retainAll(results.rows().get(0));
+        legend.keySet().retainAll(results.rows().getFirst());
         return legend;
     }
 

@@ -58,7 +58,7 @@ public final class TextTable {
         for (int i = 0; i < shown.size(); i++) {
             text.append(line(shown, shown.get(i), ' '));
             if (i == 0) {
-                text.append(line(shown, Collections.nCopies(shown.get(0).size(), ""), '-'));
+                text.append(line(shown, Collections.nCopies(shown.getFirst().size(), ""), '-'));
             }
         }
         return text.toString();

@@ -17,7 +17,7 @@ import java.util.List;
 public record Batch(LogId after, boolean reset, HardState hardState, List<LogEntry> entries) {
     /** The end of the log after this batch. */
     public LogId last() {
-        return entries.isEmpty() ? after : entries.get(entries.size() - 1).id();
+        return entries.isEmpty() ? after : entries.getLast().id();
     }
 
     /** Throws unless the entries follow {@code after} with consecutive indexes and non-decreasing terms. */

@@ -107,9 +107,7 @@ public final class BatchReader {
 
     private Optional<LogId> lastRecord(long from, long to) {
         List<LogEntry> found = salvage(from, to).entries();
-        return found.isEmpty()
-                ? Optional.empty()
-                : Optional.of(found.get(found.size() - 1).id());
+        return found.isEmpty() ? Optional.empty() : Optional.of(found.getLast().id());
     }
 
     /** Like {@link #at}, but first discards the buffered bytes, so that it sees concurrent writes. */
@@ -135,7 +133,7 @@ public final class BatchReader {
         while (at + LogEntry.HEADER_BYTES <= to) {
             Optional<LogEntry> entry = record(at, to);
             entry.filter(found -> entries.isEmpty()
-                            || found.index() > entries.get(entries.size() - 1).index())
+                            || found.index() > entries.getLast().index())
                     .ifPresent(entries::add);
             firstAt = entries.isEmpty() ? to : Math.min(firstAt, at);
             at += entry.map(LogEntry::sizeBytes).orElse(1);
@@ -160,7 +158,7 @@ public final class BatchReader {
         if (entries.isEmpty()) {
             return claimed;
         }
-        long beforeFirst = entries.get(0).index() - 1;
+        long beforeFirst = entries.getFirst().index() - 1;
         boolean isFirst = firstAt == from + BatchFormat.MIN_BYTES + header.at(BatchFormat.VOTE_LENGTH_AT);
         return isFirst ? beforeFirst : Math.min(beforeFirst, claimed);
     }

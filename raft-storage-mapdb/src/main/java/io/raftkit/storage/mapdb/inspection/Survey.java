@@ -108,8 +108,7 @@ public final class Survey {
     }
 
     private void readSegment(long segmentNumber, boolean isActive) throws IOException {
-        long previousEnd =
-                segments.isEmpty() ? 0 : segments.get(segments.size() - 1).usedBytes();
+        long previousEnd = segments.isEmpty() ? 0 : segments.getLast().usedBytes();
         Path previous = file;
         number = segmentNumber;
         file = directory.segment(number);

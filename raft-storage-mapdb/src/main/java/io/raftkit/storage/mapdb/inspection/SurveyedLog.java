@@ -132,9 +132,8 @@ public final class SurveyedLog {
 
     /** Records the term of an entry, which need not be readable. */
     private void note(LogId id) {
-        long lastTerm = termStarts.isEmpty()
-                ? base.term()
-                : termStarts.get(termStarts.size() - 1).term();
+        long lastTerm =
+                termStarts.isEmpty() ? base.term() : termStarts.getLast().term();
         if (id.index() > base.index() && id.term() > lastTerm) {
             termStarts.add(id);
         }

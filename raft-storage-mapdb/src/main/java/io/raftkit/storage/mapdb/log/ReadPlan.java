@@ -194,8 +194,8 @@ final class ReadPlan {
     }
 
     private static void readPiece(Extent extent, List<SparseIndex.Run> runs, Found found) {
-        int start = runs.get(0).offset();
-        byte[] piece = new byte[runs.get(runs.size() - 1).end() - start];
+        int start = runs.getFirst().offset();
+        byte[] piece = new byte[runs.getLast().end() - start];
         extent.segment().file().volume().getData(start, piece, 0, piece.length);
         int salt = extent.segment().file().salt();
         for (SparseIndex.Run run : runs) {

@@ -155,10 +155,10 @@ final class EmptyLeaves {
         List<StackFrame> callers = CallStack.below(STORE).stream()
                 .dropWhile(frame -> frame.getMethodName().endsWith("getNode"))
                 .toList();
-        if (CallStack.isOfMapDb(callers.get(0), ASCENDING)) {
+        if (CallStack.isOfMapDb(callers.getFirst(), ASCENDING)) {
             return tree.leafWith(gap.upTo);
         }
-        boolean descends = callers.get(0).getClassName().contains("$descendingLeafIterator")
+        boolean descends = callers.getFirst().getClassName().contains("$descendingLeafIterator")
                 && callers.stream().anyMatch(frame -> CallStack.isOfMapDb(frame, DESCENDING));
         for (Object bound = descends ? gap.after : null; bound != null; ) {
             TreeNode before = tree.leafWith(bound);

@@ -71,7 +71,7 @@ public final class StateMaps {
             stored = db.atomicString(PLACEMENTS).open();
             List<String> lines =
                     Objects.requireNonNullElse(stored.get(), "").lines().toList();
-            if (!lines.isEmpty() && lines.get(0).equals(checksum(position))) {
+            if (!lines.isEmpty() && lines.getFirst().equals(checksum(position))) {
                 for (String line : lines.subList(1, lines.size())) {
                     int space = line.indexOf(' ');
                     placements.put(line.substring(space + 1), ByBytes.valueOf(line.substring(0, space)));

@@ -82,7 +82,7 @@ final class PageCache {
 
     /** Pins a page until {@link #mayDrop}. */
     void keep(Page page) {
-        Page last = droppable.remove(droppable.size() - 1);
+        Page last = droppable.removeLast();
         if (last != page) {
             last.slot = page.slot;
             droppable.set(last.slot, last);

@@ -62,7 +62,7 @@ public final class DeletionWatch implements RiskSource {
     public void requireFiles() throws NoSpaceException {
         List<Risk> found = risks;
         if (!found.isEmpty()) {
-            throw new NoSpaceException(found.get(0).description());
+            throw new NoSpaceException(found.getFirst().description());
         }
     }
 
@@ -99,7 +99,7 @@ public final class DeletionWatch implements RiskSource {
     private boolean isLost(Path file) {
         try {
             Object inode = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
-            return inode != null && !inode.equals(inodes.computeIfAbsent(file, unused -> inode));
+            return inode != null && !inode.equals(inodes.computeIfAbsent(file, _ -> inode));
         } catch (IOException e) {
             // Other I/O errors do not show a deletion. Writes and the verifier report those.
             return e instanceof NoSuchFileException;

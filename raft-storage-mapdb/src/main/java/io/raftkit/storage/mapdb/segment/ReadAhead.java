@@ -36,9 +36,7 @@ public final class ReadAhead implements AutoCloseable {
             bytes += Files.size(file);
         }
         if (bytes >= MIN_BYTES) {
-            Thread thread = new Thread(readAhead::run, "raftkit-read-ahead");
-            thread.setDaemon(true);
-            thread.start();
+            Thread.ofPlatform().name("raftkit-read-ahead").daemon().start(readAhead::run);
         }
         return readAhead;
     }

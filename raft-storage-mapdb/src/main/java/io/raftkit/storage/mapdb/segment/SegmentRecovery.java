@@ -145,7 +145,7 @@ public final class SegmentRecovery {
         directory.deleteSpares();
         directory.delete(directory.newSegment());
         directory.delete(directory.newIdentity());
-        long oldest = opened.get(0).frame().number();
+        long oldest = opened.getFirst().frame().number();
         if (oldest > 1) {
             directory.deleteAgain(oldest - 1);
         }

@@ -61,11 +61,11 @@ final class EntryReader {
     }
 
     private static boolean isNear(List<Run> runs, Run run) {
-        Run before = runs.get(runs.size() - 1);
+        Run before = runs.getLast();
         return run.segment() == before.segment()
                 && run.offset() >= before.end()
                 && run.offset() - before.end() <= GAP_BYTES
-                && run.end() - runs.get(0).offset() <= PIECE_BYTES;
+                && run.end() - runs.getFirst().offset() <= PIECE_BYTES;
     }
 
     /**
@@ -75,8 +75,8 @@ final class EntryReader {
      */
     void read(Piece piece) {
         try {
-            int start = piece.runs().get(0).offset();
-            byte[] bytes = new byte[piece.runs().get(piece.runs().size() - 1).end() - start];
+            int start = piece.runs().getFirst().offset();
+            byte[] bytes = new byte[piece.runs().getLast().end() - start];
             piece.file().volume().getData(start, bytes, 0, bytes.length);
             int salt = SectionFormat.salt(piece.file().salt(), replica.number());
             for (Run run : piece.runs()) {

@@ -154,14 +154,14 @@ final class Replica {
         if (runs.isEmpty()) {
             return null;
         }
-        SegmentFile file = segments.file(runs.get(0).segment());
+        SegmentFile file = segments.file(runs.getFirst().segment());
         file.acquire();
         return new EntryReader.Piece(file, runs);
     }
 
     /** The entry at {@code at}, which must be in the log. */
     LogEntry entry(long at) {
-        return read(at - 1, at, 0).get(0);
+        return read(at - 1, at, 0).getFirst();
     }
 
     /**

@@ -54,11 +54,11 @@ final class SharedSegments {
 
     private Counted get(long number) {
         List<Counted> now = segments;
-        return now.get((int) (number - now.get(0).file.frame().number()));
+        return now.get((int) (number - now.getFirst().file.frame().number()));
     }
 
     SegmentFile oldest() {
-        return segments.get(0).file;
+        return segments.getFirst().file;
     }
 
     /** Whether there is a segment before the active one. */
@@ -77,12 +77,12 @@ final class SharedSegments {
     }
 
     long oldestLiveBytes() {
-        return segments.get(0).liveBytes;
+        return segments.getFirst().liveBytes;
     }
 
     /** Size of the segments before the active one. */
     long sealedBytes() {
-        return fileBytes - segments.get(segments.size() - 1).file.frame().size();
+        return fileBytes - segments.getLast().file.frame().size();
     }
 
     /** Releases all segments. */

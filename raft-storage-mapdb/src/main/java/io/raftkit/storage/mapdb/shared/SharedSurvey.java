@@ -138,7 +138,7 @@ public final class SharedSurvey implements AutoCloseable {
             List<LogEntry> found = replica.read(after.index(), run.last(), Long.MAX_VALUE);
             visitor.accept(
                     new StoredBatch(file.path(), starts[batch], sequence, after, false, replica.hardState(), found));
-            after = found.get(found.size() - 1).id();
+            after = found.getLast().id();
         }
     }
 

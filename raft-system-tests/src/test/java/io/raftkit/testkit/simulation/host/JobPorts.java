@@ -72,7 +72,7 @@ final class JobPorts implements Hosts {
                 return;
             }
             failWithProcess(host, host.raft(), answer);
-            var unused = request.apply(LocalHost.of(host.raft()))
+            var _ = request.apply(LocalHost.of(host.raft()))
                     .handle((value, failure) ->
                             failure == null ? answer.complete(value) : answer.completeExceptionally(failure));
         });

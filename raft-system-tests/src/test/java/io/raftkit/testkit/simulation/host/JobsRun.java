@@ -276,7 +276,7 @@ final class JobsRun {
     private Optional<String> attempt(Goal goal, Predicate<SimulatedGroup> promise, long nanos) {
         deployment.note(goal + " begins");
         CompletableFuture<?> job = new Job(ports, goal, Set.copyOf(dead)).run(deployment::note);
-        var unused = job.thenRun(() -> deployment.groups().stream()
+        var _ = job.thenRun(() -> deployment.groups().stream()
                 .filter(promise.negate())
                 .forEach(group -> group.observers()
                         .report(new Violation(

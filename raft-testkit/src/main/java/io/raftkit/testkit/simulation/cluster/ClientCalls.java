@@ -57,7 +57,7 @@ public final class ClientCalls {
         request.whenDone(whenDone);
         observers.invoked(request);
         open.add(request);
-        var unused = submit.get().whenComplete((answer, error) -> {
+        var _ = submit.get().whenComplete((answer, error) -> {
             if (request.outcome() != ClientRequest.Outcome.PENDING) {
                 return; // the node crashed first, so the client never receives this answer
             }

@@ -85,7 +85,7 @@ public final class ClientProcess implements RaftAccess, SessionLink, VirtualTime
     public CompletableFuture<Applied> applyRequest(Bytes request) {
         int connection = preferred;
         CompletableFuture<Applied> answer = new CompletableFuture<>();
-        var unused = answer.whenComplete((applied, failure) -> {
+        var _ = answer.whenComplete((applied, failure) -> {
             if (failure != null && !(Causes.of(failure) instanceof OverloadedException)) {
                 leave(connection);
             }
@@ -131,7 +131,7 @@ public final class ClientProcess implements RaftAccess, SessionLink, VirtualTime
         if (raft == null) {
             reply(answer, null, new NodeStoppedException(server.id() + " is down"));
         } else {
-            var unused = raft.sessions().applyRequest(request).whenComplete((applied, failure) -> {
+            var _ = raft.sessions().applyRequest(request).whenComplete((applied, failure) -> {
                 if (server.pausedUntil() <= cluster.time().now()) { // a paused process cannot even refuse
                     reply(answer, applied, failure);
                 }

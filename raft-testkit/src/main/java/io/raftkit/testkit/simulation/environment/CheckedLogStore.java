@@ -113,7 +113,7 @@ final class CheckedLogStore implements LogStore, RiskSource {
         context.observers().writing(view, write);
         CompletionStage<Void> stage = track(store.write(write), new Change(++lastNumber, write, LogId.ZERO, 0));
         if (!write.entries().isEmpty()) {
-            context.observers().written(view, write.entries().get(0).index());
+            context.observers().written(view, write.entries().getFirst().index());
         }
         return stage;
     }

@@ -44,7 +44,7 @@ final class ExpectedLog {
                 return image;
             }
         }
-        LogImage durable = possible.get(0);
+        LogImage durable = possible.getFirst();
         throw new Violation(
                 "Log Store",
                 "the recovered log does not match the writes before the crash: found entries "

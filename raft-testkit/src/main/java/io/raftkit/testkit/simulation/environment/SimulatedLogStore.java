@@ -121,7 +121,7 @@ public final class SimulatedLogStore implements CrashableLogStore {
         view.log().apply(write, write.entries().size());
         CompletableFuture<Void> durable = enqueue(new Change(write, null, 0, 0, new CompletableFuture<>()));
         if (!detached && !write.entries().isEmpty()) {
-            observer.written(view, write.entries().get(0).index());
+            observer.written(view, write.entries().getFirst().index());
         }
         return durable;
     }
@@ -145,7 +145,7 @@ public final class SimulatedLogStore implements CrashableLogStore {
     public void compact(LogId upTo) {
         if (!Draw.chance(random, conditions.get().lazyCompaction())) {
             view.log().compact(upTo.index());
-            var unused = enqueue(new Change(null, null, 0, upTo.index(), new CompletableFuture<>()));
+            var _ = enqueue(new Change(null, null, 0, upTo.index(), new CompletableFuture<>()));
         }
     }
 

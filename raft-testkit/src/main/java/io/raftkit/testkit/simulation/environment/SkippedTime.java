@@ -35,7 +35,7 @@ public final class SkippedTime {
     public synchronized void connect(NodeId id, LongFunction<CompletableFuture<?>> skipTo) {
         nodes.put(id, skipTo);
         if (!sum.isZero()) {
-            var unused = skipTo.apply(sum.toMillis());
+            var _ = skipTo.apply(sum.toMillis());
         }
     }
 

@@ -116,7 +116,7 @@ public final class GreyFailures implements Observer {
             }
         }
         boolean any = leaders.isEmpty() || random.nextBoolean();
-        return any ? shuffled().get(0) : leaders.get(random.nextInt(leaders.size()));
+        return any ? shuffled().getFirst() : leaders.get(random.nextInt(leaders.size()));
     }
 
     private void hang(NodeId id) {
@@ -132,7 +132,7 @@ public final class GreyFailures implements Observer {
         if (ids.size() > 1) {
             NodeId peer = anyNode();
             ids.remove(peer);
-            NodeId node = ids.get(0);
+            NodeId node = ids.getFirst();
             cluster.inject(
                     FaultKind.ALARM,
                     () -> "the connection from " + node + " to " + peer + " closes although both are up",

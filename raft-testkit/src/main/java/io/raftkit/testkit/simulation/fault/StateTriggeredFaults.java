@@ -161,7 +161,7 @@ public final class StateTriggeredFaults implements Observer {
     private NodeId victim() {
         List<SimulatedNode> leading = leading();
         return leading.isEmpty() || random.nextBoolean()
-                ? shuffled().get(0)
+                ? shuffled().getFirst()
                 : anyOf(leading).id();
     }
 

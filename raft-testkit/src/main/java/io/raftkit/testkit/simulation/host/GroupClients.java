@@ -154,7 +154,7 @@ final class GroupClients {
         private void openSession(ReplicaNode node) {
             home = node;
             session = null;
-            var unused = Session.open(node.raft(), SESSION_TIMEOUT).whenComplete((opened, failure) -> {
+            var _ = Session.open(node.raft(), SESSION_TIMEOUT).whenComplete((opened, failure) -> {
                 if (home == node) {
                     session = opened;
                     home = opened == null ? null : node;

@@ -153,7 +153,7 @@ final class HostFaults {
     private void switchLease(SimulatedGroup group) {
         int millis = (int) TimeUnit.NANOSECONDS.toMillis(deployment.timeout() / 2);
         group.leader().filter(leader -> leader.host().isActive()).ifPresent(leader -> {
-            var unused = leader.raft()
+            var _ = leader.raft()
                     .administration()
                     .changeMembers(now -> now.withLeaseMillis(now.leaseMillis() == 0 ? millis : 0));
         });

@@ -83,7 +83,7 @@ final class LeaderInTime {
         });
         if (!allHaveOne) {
             throw deployment.failure(
-                    waiting.get(0), NAME, "no leader after " + nanos / 1_000_000 + " ms without requests", null);
+                    waiting.getFirst(), NAME, "no leader after " + nanos / 1_000_000 + " ms without requests", null);
         }
     }
 

@@ -48,7 +48,7 @@ final class Operator {
 
         @Override
         public String toString() {
-            return (isDrain ? "the drain" : "the move of " + groups.get(0).id()) + " from " + source.id() + " to "
+            return (isDrain ? "the drain" : "the move of " + groups.getFirst().id()) + " from " + source.id() + " to "
                     + targets.stream().map(SimulatedHost::id).toList();
         }
     }
@@ -207,7 +207,7 @@ final class Operator {
                 && host.isActive()
                 && host.raft().isDrained()
                 && transfers.stream().noneMatch(transfer -> transfer.isDrain && transfer.source == host)) {
-            var unused = host.raft().undrain();
+            var _ = host.raft().undrain();
         }
     }
 
@@ -252,7 +252,7 @@ final class Operator {
                 }
                 boolean isReplaced = group.replicas().containsKey(member.id()) && !group.hasReplicaOf(member);
                 if (isReplaced || deployment.host(member.id()).replicas().wasOfEarlier(group, member.incarnation())) {
-                    var unused = leader.raft()
+                    var _ = leader.raft()
                             .administration()
                             .changeMembership(status.configuration().without(member.id()), status.configurationIndex());
                     return;
@@ -298,8 +298,8 @@ final class Operator {
         transfer.asked = raft;
         CompletableFuture<Void> outcome = transfer.isDrain
                 ? raft.drain(targets, progress -> {})
-                : raft.move(transfer.groups.get(0).id(), targets.get(0));
-        var unused = outcome.whenComplete((done, failure) -> ended(transfer, failure));
+                : raft.move(transfer.groups.getFirst().id(), targets.getFirst());
+        var _ = outcome.whenComplete((done, failure) -> ended(transfer, failure));
     }
 
     /**
@@ -362,7 +362,7 @@ final class Operator {
                 .filter(transfer -> transfer.groups.stream()
                         .filter(each -> each.replicas().containsKey(transfer.source.id()))
                         .findFirst()
-                        .orElse(transfer.groups.get(0))
+                        .orElse(transfer.groups.getFirst())
                         .equals(group))
                 .map(transfer -> transfer + " has not ended; its last failure: " + transfer.failure)
                 .findFirst()

@@ -139,7 +139,7 @@ public final class Minimiser {
             long end = best.reduction().nanos() == 0
                     ? failed.faultPhaseEnd()
                     : best.reduction().nanos();
-            long last = faults.isEmpty() ? 0 : faults.get(faults.size() - 1).at();
+            long last = faults.isEmpty() ? 0 : faults.getLast().at();
             while (end - last > end / 16 && tryReduction(best.reduction().until(last + (end - last) / 2))) {
                 end = best.reduction().nanos();
             }
@@ -163,7 +163,7 @@ public final class Minimiser {
         for (FaultKind kind : FaultKind.values()) {
             List<InjectedFault> others = new ArrayList<>(best.faults());
             if (others.removeIf(fault -> fault.id().kind() == kind)) {
-                boolean unused = tryReduction(best.reduction().keeping(ids(others)));
+                var _ = tryReduction(best.reduction().keeping(ids(others)));
             }
         }
         int size = Math.max(1, best.faults().size() / 2);

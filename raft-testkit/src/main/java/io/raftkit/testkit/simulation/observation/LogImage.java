@@ -43,7 +43,7 @@ public final class LogImage {
 
     /** The id of the last entry, or {@link #base()} if the log is empty. */
     public LogId last() {
-        return entries.isEmpty() ? base : entries.get(entries.size() - 1).id();
+        return entries.isEmpty() ? base : entries.getLast().id();
     }
 
     /** Whether {@link #idAt} and {@link #hashAt} know this index: it is that of an entry or of {@link #base()}. */

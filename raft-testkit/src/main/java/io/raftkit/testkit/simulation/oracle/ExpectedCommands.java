@@ -43,18 +43,17 @@ final class ExpectedCommands {
     }
 
     private @Nullable Bytes next(long index, SessionRequest request) {
-        if (request instanceof SessionRequest.Apply apply) {
-            return isNext(index, apply.session(), apply.sequence(), apply.ticket()) ? apply.command() : null;
-        } else if (request instanceof SessionRequest.Skip skip) {
-            isNext(index, skip.session(), skip.sequence(), skip.ticket());
-        } else if (request instanceof SessionRequest.KeepAlive alive) {
-            heard(index, alive.session());
-        } else if (request instanceof SessionRequest.Open) {
-            open.put(index, new Session(index));
-        } else if (request instanceof SessionRequest.Close close) {
-            open.remove(close.session());
-        } else if (request instanceof SessionRequest.Expire expire) {
-            expire.sessions().stream().filter(this::isSilent).forEach(silent -> open.remove(silent.session()));
+        switch (request) {
+            case SessionRequest.Apply apply -> {
+                return isNext(index, apply.session(), apply.sequence(), apply.ticket()) ? apply.command() : null;
+            }
+            case SessionRequest.Skip skip -> isNext(index, skip.session(), skip.sequence(), skip.ticket());
+            case SessionRequest.KeepAlive alive -> heard(index, alive.session());
+            case SessionRequest.Open _ -> open.put(index, new Session(index));
+            case SessionRequest.Close close -> open.remove(close.session());
+            case SessionRequest.Expire expire ->
+                expire.sessions().stream().filter(this::isSilent).forEach(silent -> open.remove(silent.session()));
+            case SessionRequest.Declare _ -> {}
         }
         return null;
     }

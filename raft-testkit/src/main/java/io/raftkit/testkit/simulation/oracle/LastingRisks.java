@@ -40,7 +40,7 @@ public final class LastingRisks {
      */
     public void repair(RaftNode node) {
         if (node.risks().stream().anyMatch(risk -> risk.kind() == Risk.Kind.SNAPSHOTS_FAIL)) {
-            var unused = node.snapshot().whenComplete((taken, failure) -> {
+            var _ = node.snapshot().whenComplete((taken, failure) -> {
                 if (failure != null) {
                     justified.add(Risk.Kind.SNAPSHOTS_FAIL);
                 }

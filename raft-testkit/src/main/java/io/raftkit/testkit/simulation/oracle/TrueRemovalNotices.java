@@ -31,7 +31,7 @@ final class TrueRemovalNotices implements Observer {
 
     @Override
     public void sent(NodeView node, NodeId to, Message message) {
-        if (!unchecked.isEmpty() && unchecked.get(0).event() < events.getAsLong()) {
+        if (!unchecked.isEmpty() && unchecked.getFirst().event() < events.getAsLong()) {
             unchecked.forEach(this::check);
             unchecked.clear();
         }

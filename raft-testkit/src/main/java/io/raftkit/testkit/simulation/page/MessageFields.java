@@ -48,21 +48,18 @@ final class MessageFields {
     }
 
     private static @Nullable Object shown(@Nullable Object value) {
-        if (value instanceof Number || value instanceof Boolean) {
-            return value;
-        } else if (value instanceof Collection<?> values) {
-            return shownAll(values);
-        } else if (value instanceof Snapshot snapshot) {
-            return snapshot.lastIncluded() + ", " + snapshot.sizeBytes() + " bytes";
-        } else if (value instanceof SnapshotId snapshot) {
-            return snapshot.lastIncluded() + ", " + snapshot.sizeBytes() + " bytes";
-        } else if (value instanceof SnapshotChunk chunk) {
-            return chunk.snapshot().lastIncluded() + ", bytes " + chunk.offset() + " to " + chunk.end() + " of "
-                    + chunk.snapshot().sizeBytes();
-        } else if (value instanceof Configuration configuration) {
-            return configuration.members();
-        }
-        return value == null ? null : value.toString();
+        return switch (value) {
+            case null -> null;
+            case Number _, Boolean _ -> value;
+            case Collection<?> values -> shownAll(values);
+            case Snapshot snapshot -> snapshot.lastIncluded() + ", " + snapshot.sizeBytes() + " bytes";
+            case SnapshotId snapshot -> snapshot.lastIncluded() + ", " + snapshot.sizeBytes() + " bytes";
+            case SnapshotChunk chunk ->
+                chunk.snapshot().lastIncluded() + ", bytes " + chunk.offset() + " to " + chunk.end() + " of "
+                        + chunk.snapshot().sizeBytes();
+            case Configuration configuration -> configuration.members();
+            default -> value.toString();
+        };
     }
 
     private static String shownAll(Collection<?> values) {

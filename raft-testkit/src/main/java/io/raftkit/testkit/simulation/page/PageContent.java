@@ -48,7 +48,7 @@ final class PageContent {
         List<RecordingSegment> segments = recording.segments();
         segments.forEach(content::add);
         Map<String, Object> all = new LinkedHashMap<>();
-        all.put("from", micros(segments.get(0).from()));
+        all.put("from", micros(segments.getFirst().from()));
         all.put("until", micros(recording.now()));
         all.put("livenessStart", micros(recording.livenessStart()));
         content.putTables(all);

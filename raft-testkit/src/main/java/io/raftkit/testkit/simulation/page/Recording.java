@@ -120,7 +120,7 @@ final class Recording implements Observer, NetworkObserver {
 
     @Override
     public void changed(NodeView node, NodeStatus before, NodeStatus after) {
-        RecordingSegment unused = segment();
+        var _ = segment();
         statuses.put(node.id(), after);
         status(node, after);
     }
@@ -129,7 +129,7 @@ final class Recording implements Observer, NetworkObserver {
     public void persisted(NodeView node) {
         NodeStatus status = statuses.get(node.id());
         if (status != null) {
-            RecordingSegment unused = segment();
+            var _ = segment();
             status(node, status);
         }
     }

@@ -146,7 +146,7 @@ final class LivenessPhase {
                             "Equal States",
                             "the state machines have applied the same entries, but answer the query " + query
                                     + " differently: " + expected + " at "
-                                    + intactMembers().get(0).id() + ", " + answer
+                                    + intactMembers().getFirst().id() + ", " + answer
                                     + " at " + node.id(),
                             null);
                 }
@@ -277,10 +277,10 @@ final class LivenessPhase {
                 .filter(status -> members().isVoter(status.id()))
                 .toList();
         return !voters.isEmpty()
-                && voters.get(0).leader() != null
+                && voters.getFirst().leader() != null
                 && voters.stream()
-                        .allMatch(each -> each.term() == voters.get(0).term()
-                                && voters.get(0).leader().equals(each.leader()));
+                        .allMatch(each -> each.term() == voters.getFirst().term()
+                                && voters.getFirst().leader().equals(each.leader()));
     }
 
     private SimulatedNode leader() {
@@ -289,7 +289,7 @@ final class LivenessPhase {
                 return node;
             }
         }
-        return intactMembers().get(0);
+        return intactMembers().getFirst();
     }
 
     private boolean isConsistent() {

@@ -170,7 +170,7 @@ final class SessionClient {
             case 4 -> decided(prepared.propose(callTimeout));
             case 5 -> decided(Session.ask(process, handle, callTimeout));
             case 6 -> { // as if the caller had crashed, and asked for the outcome while the command is still in flight
-                var unused = prepared.propose();
+                var _ = prepared.propose();
                 yield decided(Session.ask(process, handle, callTimeout));
             }
             default ->
@@ -206,7 +206,7 @@ final class SessionClient {
     }
 
     private void decide(CompletableFuture<Bytes> outcome, CompletableFuture<Bytes> answer, Duration waited) {
-        var unused = answer.whenComplete((result, failure) -> {
+        var _ = answer.whenComplete((result, failure) -> {
             Throwable cause = failure == null ? null : Causes.of(failure);
             if (cause instanceof UndecidedException undecided) {
                 Duration longer = waited.multipliedBy(2);

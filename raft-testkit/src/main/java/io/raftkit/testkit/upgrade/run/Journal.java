@@ -220,7 +220,7 @@ public final class Journal {
     private String show(List<Bytes> outputs) {
         return outputs.isEmpty()
                 ? "with an exception"
-                : showResult(outputs.get(0))
+                : showResult(outputs.getFirst())
                         + outputs.stream()
                                 .skip(1)
                                 .map(event -> " and the event " + show(event))

@@ -47,8 +47,8 @@ public record Sample(
 
     /** Creates a sample from the journal, and from the log and last snapshot of the stopped node {@code n1}. */
     static Sample of(int version, Servers servers, Journal journal) {
-        try (MemoryLogStore log = servers.log(Servers.FOUNDERS.get(0))) {
-            long lastIndex = open(servers, Servers.FOUNDERS.get(0)).lastIndex();
+        try (MemoryLogStore log = servers.log(Servers.FOUNDERS.getFirst())) {
+            long lastIndex = open(servers, Servers.FOUNDERS.getFirst()).lastIndex();
             Snapshot latest = log.snapshots().latest().orElseThrow();
             Bytes state = Bytes.wrap(log.snapshots().open(latest).readAllBytes());
             return new Sample(
@@ -75,12 +75,12 @@ public record Sample(
      * Adds the recorded results, answers and timers to the empty {@code journal}.
      */
     void fill(Servers servers, Journal journal, boolean hasSnapshot) {
-        LogEntry last = log.get(log.size() - 1);
+        LogEntry last = log.getLast();
         for (NodeId id : Servers.FOUNDERS) {
             open(servers, id);
             try (MemoryLogStore store = servers.log(id);
                     SnapshotStore.Writer writer = store.snapshots().begin(metadata)) {
-                var unused = store.write(new LogWrite(new HardState(last.term(), null), LogWrite.NO_TRUNCATION, log));
+                var _ = store.write(new LogWrite(new HardState(last.term(), null), LogWrite.NO_TRUNCATION, log));
                 if (hasSnapshot) {
                     snapshot.writeTo(writer.output());
                     writer.commit();
@@ -146,14 +146,14 @@ public record Sample(
 
     public static Sample readFrom(Path file) throws IOException {
         List<String> lines = Files.readAllLines(file, StandardCharsets.ISO_8859_1);
-        if (lines.isEmpty() || !lines.get(0).equals(HEADING)) {
+        if (lines.isEmpty() || !lines.getFirst().equals(HEADING)) {
             throw new IOException(
                     file + " is no sample file: Application.record did not write it, or a later RaftKit version did");
         }
-        if (!lines.get(lines.size() - 1).equals(checksum(lines.subList(0, lines.size() - 1)))) {
+        if (!lines.getLast().equals(checksum(lines.subList(0, lines.size() - 1)))) {
             throw new IOException(file + " has changed since it was recorded: restore it from your repository");
         }
-        int version = Integer.parseInt(rows(lines, "version").get(0)[1]);
+        int version = Integer.parseInt(rows(lines, "version").getFirst()[1]);
         String node = "the recorded version " + version;
         List<LogEntry> log = new ArrayList<>();
         for (String[] row : rows(lines, "entry")) {
@@ -163,7 +163,7 @@ public record Sample(
                 throw new IOException(file + " has an entry that this version of RaftKit cannot read", e);
             }
         }
-        String[] snapshot = rows(lines, "snapshot").get(0);
+        String[] snapshot = rows(lines, "snapshot").getFirst();
         LogEntry last = log.get(Integer.parseInt(snapshot[1]) - 1);
         LogEntry configuration = log.get(Integer.parseInt(snapshot[2]) - 1);
         return new Sample(

@@ -63,7 +63,7 @@ final class Server {
 
     boolean isValid(Bytes command) {
         try {
-            var unused = machine.check(command);
+            var _ = machine.check(command);
             return true;
         } catch (RuntimeException e) {
             return false;

@@ -169,7 +169,7 @@ public final class UpgradeRun {
      */
     private void resume(Sample sample) {
         sample.fill(servers, journal, conditions.hasSnapshots());
-        servers.skipTo(sample.log().get(sample.log().size() - 1).timestamp());
+        servers.skipTo(sample.log().getLast().timestamp());
         journal.answers().forEach(answer -> oldQueries.add(answer.query()));
         MAJORITY.forEach(id -> start(id, after));
         compare();
@@ -324,8 +324,7 @@ public final class UpgradeRun {
                 && up.stream().anyMatch(server -> server.deployment().isNew());
         for (int i = 0; i < commands; i++) {
             Deployment client = isUpgraded || (hasNewClients && random.nextBoolean()) ? after : before;
-            var unused =
-                    send(any(servers.running()), client.version().commands().apply(random));
+            var _ = send(any(servers.running()), client.version().commands().apply(random));
             servers.pass(Duration.ofMillis(random.nextInt(MAX_PAUSE_MILLIS)));
             if (i == commands / 2) {
                 fireTimers();

@@ -44,7 +44,7 @@ class ClientProcessTest {
         cluster.run(10 * SECOND, session::isDone);
         SimulatedNode paused = cluster.node(client.server());
         paused.pause(1_000 * SECOND);
-        var unused = paused.raft().orElseThrow().propose(Bytes.utf8("x".repeat(256)));
+        var _ = paused.raft().orElseThrow().propose(Bytes.utf8("x".repeat(256)));
 
         CompletableFuture<Bytes> answer = session.join().propose(Bytes.utf8("a command"));
         cluster.run(40 * SECOND, answer::isDone);

@@ -70,7 +70,7 @@ class CheckedLogStoreTest {
         LogStore store = MemoryLogStore.of(disk.incarnation());
         try (CheckedLogStore first = wrap(store, /* isReopenedReplica= */ false)) {
             first.recover(context());
-            var unused = first.write(LogWrite.append(List.of(FIRST, SECOND)));
+            var _ = first.write(LogWrite.append(List.of(FIRST, SECOND)));
             first.compact(FIRST.id());
         }
 
@@ -84,7 +84,7 @@ class CheckedLogStoreTest {
     private CheckedLogStore restartWith(LogEntry... entries) {
         LogStore store = MemoryLogStore.of(disk.incarnation());
         store.recover(context());
-        var unused = store.write(LogWrite.append(List.of(entries)));
+        var _ = store.write(LogWrite.append(List.of(entries)));
         store.close();
         return wrap(store, /* isReopenedReplica= */ false);
     }

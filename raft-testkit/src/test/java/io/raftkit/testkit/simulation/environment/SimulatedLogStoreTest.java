@@ -41,7 +41,7 @@ class SimulatedLogStoreTest {
         List<Long> durable = new ArrayList<>();
         for (long index = 1; index <= 50; index++) {
             long written = index;
-            var unused = store.write(LogWrite.append(List.of(entry(1, index)))).thenRun(() -> durable.add(written));
+            var _ = store.write(LogWrite.append(List.of(entry(1, index)))).thenRun(() -> durable.add(written));
         }
         assertThat(durable).isEmpty();
         assertThat(store.read(0, 50, Long.MAX_VALUE)).hasSize(50);
@@ -76,7 +76,7 @@ class SimulatedLogStoreTest {
             disk.log().hardState(HardState.INITIAL);
             disk.log().apply(LogWrite.append(List.of(entry(1, 1), entry(1, 2))), 2);
             SimulatedLogStore store = open(seed);
-            var unused = store.write(new LogWrite(new HardState(2, N1), 1, List.of(entry(2, 2))));
+            var _ = store.write(new LogWrite(new HardState(2, N1), 1, List.of(entry(2, 2))));
             store.crash();
             outcomes.add(disk.log().hardState().term() + ": " + disk.log().last());
         }
@@ -86,7 +86,7 @@ class SimulatedLogStoreTest {
     @Test
     void durableWritesAndTheIncarnationSurviveACrash() {
         SimulatedLogStore store = open(3);
-        var unused = store.write(new LogWrite(new HardState(3, N1), LogWrite.NO_TRUNCATION, List.of(entry(3, 1))));
+        var _ = store.write(new LogWrite(new HardState(3, N1), LogWrite.NO_TRUNCATION, List.of(entry(3, 1))));
         runAll();
         store.crash();
 
@@ -142,13 +142,13 @@ class SimulatedLogStoreTest {
                 new StoreContext(view, () -> SLOW, faults, random, new Observers(), new PrefixHashes()));
         LocalClock clock = new LocalClock(time, time.now(), -7, 1, () -> 0, () -> 0);
         VirtualLoops loops = new VirtualLoops(time, VirtualTime.Owner.SIMULATION, clock, random.split(), 0);
-        var unused = store.recover(new LogStore.Context(GroupId.DEFAULT, N1, loops.open("disk")));
+        var _ = store.recover(new LogStore.Context(GroupId.DEFAULT, N1, loops.open("disk")));
         return store;
     }
 
     private void runAll() {
         while (time.next() < Long.MAX_VALUE) {
-            var unused = time.step();
+            var _ = time.step();
         }
     }
 

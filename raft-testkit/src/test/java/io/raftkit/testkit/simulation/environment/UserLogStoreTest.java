@@ -49,7 +49,7 @@ class UserLogStoreTest {
         UserLogStore first = wrapStore();
         assertThat(first.recover(context(N1)).lastIndex()).isZero();
         LogEntry entry = LogEntry.of(new LogId(1, 1), EntryType.COMMAND, 0, Bytes.EMPTY);
-        var unused = first.write(LogWrite.append(List.of(entry)));
+        var _ = first.write(LogWrite.append(List.of(entry)));
         first.crash();
         assertThat(disk.log().last()).as("the last durable entry").isEqualTo(LogId.ZERO);
 

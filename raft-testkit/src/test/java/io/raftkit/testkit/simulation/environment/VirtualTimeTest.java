@@ -135,7 +135,7 @@ class VirtualTimeTest {
 
     private void runAll() {
         while (time.next() < Long.MAX_VALUE) {
-            var unused = time.step();
+            var _ = time.step();
         }
     }
 }

@@ -53,7 +53,7 @@ public record Credentials(
      */
     static Credentials of(List<X509Certificate> chain, PrivateKey key, TrustManagerFactory trust)
             throws GeneralSecurityException {
-        if (!isKeyOf(chain.get(0).getPublicKey(), key)) {
+        if (!isKeyOf(chain.getFirst().getPublicKey(), key)) {
             throw new GeneralSecurityException("the key does not belong to the certificate");
         }
         return new Credentials(List.copyOf(chain), key, trust, authoritiesOf(trust), List.of());
@@ -151,7 +151,7 @@ public record Credentials(
     }
 
     X509Certificate own() {
-        return chain.get(0);
+        return chain.getFirst();
     }
 
     Instant validFrom() {

@@ -21,7 +21,7 @@ public record PemFiles(Path certificates, Path key, Path trust) implements Crede
     public Credentials read(NodeId self) throws IOException, GeneralSecurityException {
         List<X509Certificate> chain = Pem.certificates("the certificate", Pem.read(certificates));
         try {
-            PrivateKey parsed = Pem.key(Pem.read(key), chain.get(0).getPublicKey());
+            PrivateKey parsed = Pem.key(Pem.read(key), chain.getFirst().getPublicKey());
             return Credentials.of(chain, parsed, Credentials.trusting(Pem.certificates("the trust", Pem.read(trust))));
         } catch (GeneralSecurityException e) {
             Credentials.blameOrder(chain, e);

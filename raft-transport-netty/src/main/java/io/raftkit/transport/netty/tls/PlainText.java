@@ -59,7 +59,7 @@ public record PlainText(boolean isAllowedEverywhere) implements ConnectionSecuri
         public void connect(
                 ChannelHandlerContext ctx, SocketAddress remote, SocketAddress local, ChannelPromise promise) {
             if (isAllowed(remote)) {
-                var unused = ctx.connect(remote, local, promise);
+                var _ = ctx.connect(remote, local, promise);
             } else {
                 promise.setFailure(new InsecureConnectionException(
                         "nothing is sent without TLS, because it is not a loopback address" + ADVICE));

@@ -89,7 +89,7 @@ public final class ReloadingCertificates implements RiskSource {
     private Optional<String> objection(Credentials checked) {
         Optional<String> asClient = checked.objection(true);
         Optional<String> asServer = checked.objection(false);
-        Optional<String> reason = isBetweenNodes ? asClient.or(() -> asServer) : asServer.flatMap(unused -> asClient);
+        Optional<String> reason = isBetweenNodes ? asClient.or(() -> asServer) : asServer.flatMap(_ -> asClient);
         return reason.map(why -> self + " itself does not trust its certificate from "
                 + checked.own().getIssuerX500Principal() + " (" + why + "): it needs a trusted authority, its"
                 + " intermediate certificates, and the uses serverAuth and clientAuth");

@@ -145,7 +145,7 @@ public final class TlsSecurity implements ConnectionSecurity, RiskSource {
             @Override
             public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
                 ctx.fireExceptionCaught(cause); // the last handler reports it
-                var unused = ctx.close();
+                var _ = ctx.close();
             }
         };
     }

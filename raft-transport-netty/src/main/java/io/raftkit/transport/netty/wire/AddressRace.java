@@ -164,7 +164,7 @@ final class AddressRace {
     }
 
     private boolean isFirst(InetSocketAddress address) {
-        return address.equals(addresses.get(0));
+        return address.equals(addresses.getFirst());
     }
 
     private void failed(InetSocketAddress address, Throwable cause) {

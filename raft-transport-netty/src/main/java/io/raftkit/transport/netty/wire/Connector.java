@@ -50,7 +50,7 @@ public final class Connector {
             ChannelHandler handler) {
         Promise<Channel> result = loop.newPromise();
         Future<List<InetSocketAddress>> found = lookUp(target);
-        var unused = found.addListener(done -> {
+        var _ = found.addListener(done -> {
             if (found.isSuccess()) {
                 new AddressRace(sockets, security, found.getNow(), handler, result).start(turn);
             } else {
