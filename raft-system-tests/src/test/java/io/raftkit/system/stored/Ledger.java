@@ -71,7 +71,11 @@ final class Ledger extends DeclaredStateMachine<Ledger.Add, String, String, Ledg
     }
 
     static Ledger after(int commands) {
-        Ledger ledger = new Ledger("");
+        return after(commands, "");
+    }
+
+    static Ledger after(int commands, String error) {
+        Ledger ledger = new Ledger(error);
         IntStream.range(0, commands).forEach(number -> ledger.add(command(number)));
         return ledger;
     }

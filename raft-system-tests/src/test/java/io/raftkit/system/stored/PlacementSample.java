@@ -39,7 +39,7 @@ final class PlacementSample implements Sample {
                     group.stateMachine(Ledger.machine());
                 })
                 .start();
-        var unused = source.host().move(MOVING, Nodes.THREE.get(1));
+        var _ = source.host().move(MOVING, Nodes.THREE.get(1));
         Eventually.holds("the new replica", () -> hasMovingReplica(target));
 
         LocalHost third = LocalHost.of(hosts.get(2).start().host());

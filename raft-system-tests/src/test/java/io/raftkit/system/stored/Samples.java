@@ -57,6 +57,12 @@ final class Samples {
             samples.put("silent-host", new AllGroupsSample(true));
             samples.put("accepted", new AcceptedSample());
         }
+        if (isAtLeast(version, "0.10.0")) {
+            samples.put("restored", new RestoredSample());
+            samples.put("disputed", new DisputedSample());
+            samples.put("dropped-write", new DroppedWriteSample());
+            samples.put("wide-text", new WideTextSample());
+        }
         return samples;
     }
 

@@ -21,7 +21,7 @@ final class StateNotesSample implements Sample {
         }
         StateDamage damage = new StateDamage(state);
         damage.onDamage(() -> {});
-        var unused = damage.found(new DamagedStateException(DAMAGE, null));
+        var _ = damage.found(new DamagedStateException(DAMAGE, null));
     }
 
     @Override
