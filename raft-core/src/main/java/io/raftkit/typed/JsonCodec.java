@@ -49,6 +49,10 @@ import java.lang.reflect.Type;
  * Jackson cannot create a field or subtype, {@link #encode} refuses only the values that use it.
  *
  * <ul>
+ *   <li>Without a mapper of your own, a type whose JSON would depend on the version of Jackson: one with a class or a
+ *       databind annotation of the Jackson that is not used, or with a property such as that of {@code getURL()} and
+ *       {@code setURL(..)} that has no name in {@code @JsonProperty}. Classes behind {@code @JsonValue}, {@code
+ *       @JsonUnwrapped} or a field's {@code @JsonTypeInfo} are not examined.
  *   <li>Two subtypes with one name: rename one by {@code @JsonTypeName}. If a log has such commands, keep the name
  *       on the subtype that those commands were decoded as.
  *   <li>An interface or abstract class that is not sealed: seal it, or use {@code @JsonTypeInfo}.
@@ -135,9 +139,10 @@ public final class JsonCodec<T> implements Codec<T> {
 
     /**
      * A codec for a record, a sealed interface of records, or a simple type such as {@code Long}. It uses Jackson 2 if
-     * that is on the class path, and otherwise Jackson 3, with the same format.
+     * that is on the class path, and otherwise Jackson 3.
      *
-     * @throws IllegalArgumentException if values of the type could never be read; the message names the field
+     * @throws IllegalArgumentException if values of the type could never be read, or the two versions of Jackson would
+     *     read them differently; the message names the field
      * @throws IllegalStateException if Jackson is missing
      */
     public static <T> JsonCodec<T> of(Class<T> type) {
@@ -173,7 +178,7 @@ public final class JsonCodec<T> implements Codec<T> {
             return new JsonCodec<>(MappedCodec.standard(type, Jackson3Mapper.standard(type)));
         }
         throw new IllegalStateException("JsonCodec needs Jackson: add the dependency"
-                + " com.fasterxml.jackson.core:jackson-databind or tools.jackson.core:jackson-databind"
+                + " tools.jackson.core:jackson-databind or com.fasterxml.jackson.core:jackson-databind"
                 + Library.flagFor("com.fasterxml.jackson.databind (or tools.jackson.databind)"));
     }
 

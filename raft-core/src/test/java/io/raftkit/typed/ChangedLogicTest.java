@@ -274,7 +274,7 @@ class ChangedLogicTest extends DepositVersions {
     @Test
     void failedNodeSavesNothing() {
         beginAlone();
-        var unused = cluster.node("n1").propose(Bytes.utf8("no number"));
+        var _ = cluster.node("n1").propose(Bytes.utf8("no number"));
         cluster.await(() -> cluster.node("n1").failure().isPresent());
 
         assertStopSavesNothing();

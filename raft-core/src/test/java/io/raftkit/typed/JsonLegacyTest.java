@@ -132,7 +132,7 @@ class JsonLegacyTest {
             assertThat(before.writeValueAsString(codec.decodeLegacy(encoded))).isEqualTo(expected);
             assertThat(before.writeValueAsString(codec.decode(encoded))).isEqualTo(expected);
         }
-        assertThatNoException().isThrownBy(() -> Flavour.JACKSON_3.of(example.type()));
+        assertThatNoException().isThrownBy(() -> Flavour.JACKSON_3_PLAIN_MAPPER.of(example.type()));
     }
 
     record Wrapped(

@@ -1,9 +1,12 @@
 package io.raftkit.typed;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.net.URISyntaxException;
@@ -33,7 +36,7 @@ class OneJacksonTest {
 
                 record Wake(Instant at, @Since(2) Optional<String> note) implements Command {}
 
-                public String call() {
+                public String call() throws Exception {
                     Command command = new Wake(Instant.EPOCH, Optional.of("a"));
                     Codec<Command> standard = JsonCodec.of(Command.class);
                     Codec<Command> own = OWN;
@@ -66,6 +69,22 @@ class OneJacksonTest {
                         tools.jackson.core.JsonParser.class,
                         tools.jackson.databind.ObjectMapper.class))
                 .isEqualTo(RESULT);
+    }
+
+    /** Stands for a library that was compiled with Jackson 2. */
+    record Library(
+            @JsonSerialize(using = ToStringSerializer.class) long cents) {}
+
+    @Test
+    void jackson3AloneRefusesAnAnnotationOfTheAbsentJackson2() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> run(
+                        "standard; JsonCodec.of(Class.forName(\"" + Library.class.getName() + "\"))",
+                        Library.class,
+                        JsonTypeInfo.class,
+                        tools.jackson.core.JsonParser.class,
+                        tools.jackson.databind.ObjectMapper.class))
+                .withMessageContaining("has @com.fasterxml.jackson.databind.annotation.JsonSerialize");
     }
 
     @Test

@@ -209,7 +209,7 @@ class UpgradeSetupsTest extends DepositVersions {
         withoutSource("n3");
         RaftNode node = start("n3", PLAIN, 2);
         cluster.pass(ELECTION_TIMEOUT.multipliedBy(5));
-        var unused = cluster.leader()
+        var _ = cluster.leader()
                 .administration()
                 .changeMembers(now -> now.with(now.member(node.id())
                         .orElseThrow()
@@ -335,7 +335,7 @@ class UpgradeSetupsTest extends DepositVersions {
         cluster.await(() -> declarations.get() == 1);
         long before = cluster.leader().status().commitIndex();
 
-        var unused = node.rebuildState(NodeId.of("n1"));
+        var _ = node.rebuildState(NodeId.of("n1"));
         cluster.pass(ELECTION_TIMEOUT.multipliedBy(10));
 
         assertThat(cluster.leader().status().commitIndex()).isEqualTo(before + 1);

@@ -56,7 +56,7 @@ final class Accessors {
     void callGetters(Object copy) {
         for (Method getter : getters) {
             try {
-                Object unused = getter.trySetAccessible() ? getter.invoke(copy) : null;
+                var _ = getter.trySetAccessible() ? getter.invoke(copy) : null;
             } catch (ReflectiveOperationException e) {
                 // The getter may fail because a field was dropped.
             }

@@ -91,7 +91,7 @@ final class FixedOrder {
         try {
             for (RecordComponent component : value.getClass().getRecordComponents()) {
                 Method accessor = component.getAccessor();
-                var unused = accessor.trySetAccessible();
+                var _ = accessor.trySetAccessible();
                 key.append(sortKey(accessor.invoke(value))).append('\0');
             }
             return key.toString();

@@ -61,9 +61,10 @@ final class Format<T> {
     Format(Type type, Mapper legacy, Additions additions, boolean isStandard) {
         this.type = type;
         this.legacy = legacy;
-        Shape root = legacy.with(additions).shape(type);
+        Mapper extended = legacy.with(additions);
+        Shape root = extended.shape(type);
         this.name = root.raw().getSimpleName();
-        Findings found = TypeAnalysis.of(root, additions);
+        Findings found = TypeAnalysis.of(root, additions, isStandard ? new Portability(extended) : null);
         this.mapper = legacy.with(additions.with(found));
         this.withGetters = found.getters().isEmpty() ? null : legacy.with(additions.with(found.withoutGetters()));
         this.isStrict = additions.isStrict();
@@ -74,7 +75,7 @@ final class Format<T> {
         this.shallow = readsPlainly ? mapper.shallow(MAX_DEPTH) : mapper;
         this.writesPlainly = readsPlainly && withGetters == null && PlainTypes.isWrittenPlainly(type);
         // Analyse again: the additions have given all subtypes names, and those names may collide.
-        if (!TypeAnalysis.of(mapper.shape(type), additions).untagged().isEmpty()) {
+        if (!TypeAnalysis.of(mapper.shape(type), additions, null).untagged().isEmpty()) {
             throw new IllegalArgumentException("JSON cannot be read back: " + name + " contains a sealed type, and the"
                     + " mapper cannot write the names of its subtypes. Enable MapperFeature.USE_ANNOTATIONS");
         }
@@ -246,7 +247,7 @@ final class Format<T> {
     boolean findsFieldOf(Format<T> other, Bytes encoded) {
         AtomicBoolean isFound = new AtomicBoolean();
         try {
-            var unused = readShallow(encoded, (owner, field) -> {
+            var _ = readShallow(encoded, (owner, field) -> {
                 isFound.set(other.writtenNames(owner).contains(field));
                 return !isFound.get();
             });

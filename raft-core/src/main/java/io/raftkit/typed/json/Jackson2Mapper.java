@@ -10,11 +10,13 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializable;
+import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.cfg.MutableConfigOverride;
+import com.fasterxml.jackson.databind.introspect.DefaultAccessorNamingStrategy;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import com.fasterxml.jackson.databind.type.TypeFactory;
@@ -48,7 +50,7 @@ public final class Jackson2Mapper extends Mapper {
      * were appended below feature level 2.
      */
     public static Mapper standard(Type type) {
-        JsonMapper.Builder builder = JsonMapper.builder();
+        JsonMapper.Builder builder = JsonMapper.builder().addModule(Jackson2Locales.module());
         Class<?> raw = TypeFactory.rawClass(type);
         if (raw.isSealed()) {
             builder.addMixIn(raw, Named.class).registerSubtypes(raw.getPermittedSubclasses());
@@ -130,6 +132,15 @@ public final class Jackson2Mapper extends Mapper {
                 }
             }
         }
+        return new Jackson2Mapper(copy, isUnlimited);
+    }
+
+    @Override
+    Mapper namingLikeOtherJackson() {
+        ObjectMapper copy = new Copy(json)
+                .setAccessorNaming(new DefaultAccessorNamingStrategy.Provider().withFirstCharAcceptance(false, false));
+        copy.setConfig(copy.getSerializationConfig().with(MapperFeature.USE_STD_BEAN_NAMING));
+        copy.setConfig(copy.getDeserializationConfig().with(MapperFeature.USE_STD_BEAN_NAMING));
         return new Jackson2Mapper(copy, isUnlimited);
     }
 

@@ -189,7 +189,7 @@ record Jackson2Shape(ObjectMapper json, JavaType type) implements Shape {
     @Override
     public Set<String> ignoredNames() {
         BeanDescription bean = json.getDeserializationConfig().introspect(type);
-        var unused = bean.findProperties(); // collects the ignored names
+        var _ = bean.findProperties(); // collects the ignored names
         Set<String> names = new HashSet<>(bean.getIgnoredPropertyNames());
         JsonIgnoreProperties.Value listed =
                 json.getDeserializationConfig().getDefaultPropertyIgnorals(raw(), bean.getClassInfo());

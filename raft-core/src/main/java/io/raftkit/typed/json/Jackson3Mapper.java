@@ -27,7 +27,10 @@ import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.cfg.MapperBuilder;
 import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.introspect.AccessorNamingStrategy;
 import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedClass;
+import tools.jackson.databind.introspect.DefaultAccessorNamingStrategy;
 import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.jsontype.NamedType;
@@ -69,7 +72,9 @@ public final class Jackson3Mapper extends Mapper {
         SimpleModule unsupported = new SimpleModule();
         Scalar.ALL.forEach(each -> refuse(unsupported, each.type()));
         Versions.OPTIONALS.forEach(each -> refuse(unsupported, each));
-        JsonMapper.Builder builder = JsonMapper.builderWithJackson2Defaults().annotationIntrospector(new Unsealed());
+        JsonMapper.Builder builder = JsonMapper.builderWithJackson2Defaults()
+                .annotationIntrospector(new Unsealed())
+                .addModule(Jackson3Locales.module());
         Class<?> raw = TypeFactory.rawClass(type);
         if (raw.isSealed()) {
             builder.addMixIn(raw, Named.class).registerSubtypes(raw.getPermittedSubclasses());
@@ -169,6 +174,31 @@ public final class Jackson3Mapper extends Mapper {
         }
         ObjectMapper built = copy.build();
         return new Jackson3Mapper(built, built, parsers, isUnlimited);
+    }
+
+    @Override
+    Mapper namingLikeOtherJackson() {
+        ObjectMapper copy = json.rebuild().accessorNaming(new Jackson2Naming()).build();
+        return new Jackson3Mapper(copy, copy, parsers, isUnlimited);
+    }
+
+    /** Jackson 2 accepts any character after the prefix of an accessor, and lowers all leading capitals. */
+    private static final class Jackson2Naming extends DefaultAccessorNamingStrategy.Provider {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        public AccessorNamingStrategy forPOJO(MapperConfig<?> config, AnnotatedClass type) {
+            return new DefaultAccessorNamingStrategy(config, type, "set", "get", "is", null) {
+                @Override
+                protected @Nullable String stdManglePropertyName(String accessor, int prefixLength) {
+                    char[] name = accessor.substring(prefixLength).toCharArray();
+                    for (int i = 0; i < name.length && Character.isUpperCase(name[i]); i++) {
+                        name[i] = Character.toLowerCase(name[i]);
+                    }
+                    return name.length == 0 ? null : new String(name);
+                }
+            };
+        }
     }
 
     @Override

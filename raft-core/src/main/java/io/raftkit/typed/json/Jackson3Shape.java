@@ -186,7 +186,7 @@ record Jackson3Shape(ObjectMapper json, JavaType type) implements Shape {
     @Override
     public Set<String> ignoredNames() {
         BeanDescription bean = json._deserializationContext().introspectBeanDescription(type);
-        var unused = bean.findProperties(); // collects the ignored names
+        var _ = bean.findProperties(); // collects the ignored names
         Set<String> names = new HashSet<>(bean.getIgnoredPropertyNames());
         JsonIgnoreProperties.Value listed =
                 json.deserializationConfig().getDefaultPropertyIgnorals(raw(), bean.getClassInfo());

@@ -46,6 +46,9 @@ public abstract sealed class Mapper permits Jackson2Mapper, Jackson3Mapper {
      */
     abstract Mapper with(Additions additions);
 
+    /** A copy that derives the names of fields from accessors as the other version of Jackson does by default. */
+    abstract Mapper namingLikeOtherJackson();
+
     /** Writes a value by its declared type. */
     abstract Bytes write(Type type, Object value) throws JsonFailure;
 

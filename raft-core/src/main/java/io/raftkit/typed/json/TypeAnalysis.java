@@ -34,6 +34,7 @@ final class TypeAnalysis {
     }
 
     private final Additions additions;
+    private final @Nullable Portability portability;
     private final Set<String> visited = new HashSet<>();
     private final Set<Class<?>> untagged = new HashSet<>();
     private final Set<Class<?>> subtypes = new LinkedHashSet<>();
@@ -45,17 +46,19 @@ final class TypeAnalysis {
     private boolean hasBitSets;
     private boolean hasNewFields;
 
-    private TypeAnalysis(Additions additions) {
+    private TypeAnalysis(Additions additions, @Nullable Portability portability) {
         this.additions = additions;
+        this.portability = portability;
     }
 
     /**
      * Analyses a type.
      *
+     * @param portability null unless the class path has chosen the mapper
      * @throws IllegalArgumentException if its values could not be read back
      */
-    static Findings of(Shape root, Additions additions) {
-        TypeAnalysis analysis = new TypeAnalysis(additions);
+    static Findings of(Shape root, Additions additions, @Nullable Portability portability) {
+        TypeAnalysis analysis = new TypeAnalysis(additions, portability);
         analysis.visit(root, root.raw().getSimpleName());
         return new Findings(
                 analysis.untagged,
@@ -69,7 +72,14 @@ final class TypeAnalysis {
                 analysis.hasBitSets);
     }
 
+    private void checkDeclaration(Class<?> type) {
+        if (portability != null) {
+            portability.checkDeclaration(type);
+        }
+    }
+
     private void visit(Shape shape, String place) {
+        checkDeclaration(shape.raw());
         try {
             Shape.Kind kind = shape.kind();
             if (kind == Shape.Kind.CONTAINER) {
@@ -109,8 +119,11 @@ final class TypeAnalysis {
             throw refusal(place, "is an Optional of an Optional, and both are null if empty. Put one into a record");
         }
         Class<?> key = shape.keysByToString();
-        if (key != null && lacksToString(key)) {
-            unwritableKeys.add(key);
+        if (key != null) {
+            checkDeclaration(key);
+            if (lacksToString(key)) {
+                unwritableKeys.add(key);
+            }
         }
         // A class such as "Tree extends ArrayList<Tree>" contains itself.
         if (content.kind() != Shape.Kind.CONTAINER || visited.add(place + " " + content.name())) {
@@ -167,6 +180,7 @@ final class TypeAnalysis {
     private void visitSubtype(Shape shape, String place, Set<Class<?>> siblings, @Nullable String tag)
             throws JsonFailure {
         Class<?> raw = shape.raw();
+        checkDeclaration(raw);
         switch (shape.kind()) {
             case FIELDS -> visitFields(shape);
             case OPAQUE -> throw opaque(shape, place);
@@ -218,6 +232,9 @@ final class TypeAnalysis {
                 UnmappedFields.of(shape).ifPresent(unmapped::add);
             } catch (RuntimeException | LinkageError e) {
                 // Jackson cannot write the class, which does no harm while the class is only read.
+            }
+            if (portability != null) {
+                portability.checkNames(raw);
             }
         }
         shape.fields().forEach((name, field) -> visitPart(() -> visit(field, raw.getSimpleName() + "." + name)));
