@@ -2,9 +2,11 @@
 #   mvn -q package -DskipTests && docker build -t raft-examples:1 raft-examples
 FROM eclipse-temurin:25-jre
 
-COPY raftkit raftkit-train target/raft-examples.jar /opt/raftkit/
-RUN chmod 755 /opt/raftkit/raftkit /opt/raftkit/raftkit-train && chmod 644 /opt/raftkit/raft-examples.jar \
-    && /opt/raftkit/raftkit-train \
+COPY raftkit target/raft-examples.jar /opt/raftkit/
+RUN chmod 755 /opt/raftkit/raftkit && chmod 644 /opt/raftkit/raft-examples.jar \
+    && java --enable-native-access=ALL-UNNAMED -Xlog:aot=error -XX:AOTCacheOutput=/opt/raftkit/raft-examples.aot \
+        -cp /opt/raftkit/raft-examples.jar io.raftkit.server.Training \
+    && chmod 644 /opt/raftkit/raft-examples.aot \
     && ln -s /opt/raftkit/raftkit /usr/local/bin/raftkit \
     && install -d -o 10001 -g 10001 -m 700 /data
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The scripts of raft-examples, with a {@code java} that prints its arguments. */
+/** The script of raft-examples, with a {@code java} that prints its arguments. */
 @Tag("full")
 @DisabledOnOs(OS.WINDOWS)
 class LauncherIT {
@@ -25,9 +25,7 @@ class LauncherIT {
     @BeforeEach
     void install(@TempDir Path temporary) throws IOException {
         directory = Files.createDirectory(temporary.resolve("with space")).toRealPath();
-        for (String script : List.of("raftkit", "raftkit-train")) {
-            Files.copy(Path.of("..", "raft-examples", script), directory.resolve(script));
-        }
+        Files.copy(Path.of("../raft-examples/raftkit"), directory.resolve("raftkit"));
         Path java = Files.writeString(directory.resolve("java"), "#!/bin/sh\nprintf '%s\\n' \"$@\"\n");
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
         write("raft-examples.jar", 20);
@@ -35,30 +33,24 @@ class LauncherIT {
 
     @Test
     void serverUsesACacheThatIsNewerThanTheJar() throws Exception {
-        List<String> without = run("raftkit", "server");
+        List<String> without = run("server");
         assertThat(without).contains("server").noneMatch(argument -> argument.isEmpty() || argument.contains("AOT"));
 
         write("raft-examples.aot", 10);
-        assertThat(run("raftkit", "server")).isEqualTo(without);
+        assertThat(run("server")).isEqualTo(without);
 
         write("raft-examples.aot", 30);
-        assertThat(run("raftkit", "server")).contains("-XX:AOTCache=" + directory.resolve("raft-examples.aot"));
-        assertThat(run("raftkit", "status")).contains("status").noneMatch(argument -> argument.contains("AOT"));
-    }
-
-    @Test
-    void trainingNamesWhatIsWrong() throws Exception {
-        assertThat(run("raftkit-train", "10")).containsExactly("error: the cache needs Java 25 or later on the PATH");
-        assertThat(run("raftkit-train", "10s")).singleElement().asString().contains("usage: raftkit-train");
+        assertThat(run("server")).contains("-XX:AOTCache=" + directory.resolve("raft-examples.aot"));
+        assertThat(run("status")).contains("status").noneMatch(argument -> argument.contains("AOT"));
     }
 
     private void write(String name, long second) throws IOException {
         Files.setLastModifiedTime(Files.writeString(directory.resolve(name), ""), FileTime.fromMillis(1000 * second));
     }
 
-    private List<String> run(String script, String argument) throws IOException, InterruptedException {
+    private List<String> run(String argument) throws IOException, InterruptedException {
         ProcessBuilder builder =
-                new ProcessBuilder("sh", directory.resolve(script).toString(), argument);
+                new ProcessBuilder("sh", directory.resolve("raftkit").toString(), argument);
         builder.environment().put("PATH", directory + ":" + System.getenv("PATH"));
         Process process = builder.redirectErrorStream(true).start();
         String printed = new String(process.getInputStream().readAllBytes(), UTF_8);

@@ -33,7 +33,9 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Scope;
+import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.core.Ordered;
+import org.springframework.core.SpringProperties;
 import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
 
@@ -99,6 +101,10 @@ public final class CoordinationAutoConfiguration {
         @Lazy(false)
         @DependsOn("coordinationShutdownOrder") // that bean rejects misspelt properties before a node starts
         ClusterLink coordinationLink(CoordinationProperties given, ConfigurableApplicationContext context) {
+            if (given.servers().isEmpty() && isTrainingRun()) {
+                LOG.info("RaftKit runs a temporary node in memory, because spring.context.exit ends this run");
+                return start(given, context, RaftServerBuilder::inMemory);
+            }
             CoordinationProperties.Tls named = given.inMemory() ? null : given.tls();
             TlsOptions tls = named == null
                     ? null
@@ -117,6 +123,19 @@ public final class CoordinationAutoConfiguration {
                         .orderedStream()
                         .forEach(customizer -> customizer.customize(server));
             };
+            return start(given, context, complete);
+        }
+
+        /** A run for an AOT cache is part of a build, so a real node would leave its identity and log in the image. */
+        private static boolean isTrainingRun() {
+            return DefaultLifecycleProcessor.ON_REFRESH_VALUE.equalsIgnoreCase(
+                    SpringProperties.getProperty(DefaultLifecycleProcessor.EXIT_PROPERTY_NAME));
+        }
+
+        private static ClusterLink start(
+                CoordinationProperties given,
+                ConfigurableApplicationContext context,
+                Consumer<RaftServerBuilder> settings) {
             StateMachine own = ReplicatedBean.of(context, given);
             // Make Spring close the node before the state machine. Spring knows only dependencies that it has injected,
             // and this bean was looked up.
@@ -125,7 +144,7 @@ public final class CoordinationAutoConfiguration {
                     context.getBeanFactory().registerDependentBean(name, "coordinationLink");
                 }
             }
-            return ClusterLink.start(own, !given.replicateBean(), complete, given.sessionTimeout());
+            return ClusterLink.start(own, !given.replicateBean(), settings, given.sessionTimeout());
         }
 
         @Bean(destroyMethod = "")
