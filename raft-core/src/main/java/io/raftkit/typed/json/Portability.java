@@ -124,10 +124,10 @@ final class Portability {
         if (!here.equals(there)) {
             throw refusal(
                     type,
-                    "has the fields " + without(here, there) + " with " + own.name + ", but "
-                            + without(there, here) + " with " + other.name
-                            + ". Put @JsonProperty on their getters and setters, with the name of the Jackson that has written your"
-                            + " stored data. If you cannot change the class, pass a mapper of that Jackson");
+                    "has the fields " + without(here, there) + " with " + own.name + ", but " + without(there, here)
+                            + " with " + other.name + ". Put @JsonProperty on their getters and setters, with the"
+                            + " name of the Jackson that has written your stored data. If you cannot change the"
+                            + " class, pass a mapper of that Jackson");
         }
     }
 
