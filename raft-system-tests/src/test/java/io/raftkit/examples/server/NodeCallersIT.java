@@ -238,8 +238,8 @@ class NodeCallersIT {
                 if (node.status().configuration().concerns(self.id())) {
                     return Optional.of(true);
                 }
-                send(new Message.Join(
-                        self, new Levels(Levels.NEWEST, 0), admission.proof(self), "", false, Message.Join.ASKS));
+                long index = node.status().configurationIndex();
+                send(new Message.Join(self, new Levels(Levels.NEWEST, 0), admission.proof(self), "", false, index));
                 return answer(Message.Join.class, refusal -> true).map(refusal -> false);
             });
         }
