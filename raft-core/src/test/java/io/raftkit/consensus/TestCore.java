@@ -312,7 +312,7 @@ final class TestCore {
         return steps(new Input.ChangeMembership(Given.CHANGE, target, status().configurationIndex()));
     }
 
-    /** Receives the request of this server to be added to the configuration in force. */
+    /** Receives the request of this server to be added to the active configuration. */
     List<Effect> isAskedToAdd(Member applicant) {
         return receives(applicant.id(), new Message.Join(applicant).expecting(status().configurationIndex()));
     }
