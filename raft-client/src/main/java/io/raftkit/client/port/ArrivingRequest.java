@@ -1,6 +1,7 @@
 package io.raftkit.client.port;
 
 import io.netty.channel.ChannelHandlerContext;
+import io.raftkit.error.OverloadedException;
 import io.raftkit.model.Bytes;
 import io.raftkit.transport.netty.wire.FrameDecoder;
 import java.nio.ByteBuffer;
@@ -9,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the requests of one connection, and hands each to the next handler as {@link Bytes}. A long request is
- * checked by its head and its announced length. If it is refused, only its head is kept and handed on. Otherwise it
- * needs {@link RequestMemory}. Runs on the connection's event loop.
+ * checked by its head and its announced length. If it is refused, only its head is kept and handed on. The same
+ * happens if it finds no {@link RequestMemory}. Runs on the connection's event loop.
  */
 final class ArrivingRequest implements FrameDecoder.Sink {
     /** A longer request is <i>long</i>. */
@@ -23,9 +24,6 @@ final class ArrivingRequest implements FrameDecoder.Sink {
         /** Why the request is refused whatever its {@code missing} bytes are; null if it is not. */
         @Nullable
         RuntimeException refusal(Bytes head, int missing);
-
-        /** Stops reading while the request {@linkplain #isWaiting waits}, and resumes afterwards. */
-        void readOrWait();
     }
 
     private final RequestMemory.Share memory;
@@ -54,12 +52,22 @@ final class ArrivingRequest implements FrameDecoder.Sink {
             refusal = connection.refusal(Bytes.wrap(content), length - received);
         }
         if (piece.hasRemaining() && refusal == null) {
-            // Bytes that were read from the socket already must be kept, even if the request has to wait.
-            content = Arrays.copyOf(content, Math.max(received + piece.remaining(), memory.extend(received, length)));
+            grow(Math.min(length, Math.max(received + piece.remaining(), 2 * received)));
             keep(piece);
-            connection.readOrWait();
         }
         piece.position(piece.limit());
+    }
+
+    /** Waiting for memory would hold up the connection's other requests, such as the renewals of its sessions. */
+    private void grow(int size) {
+        if (memory.growTo(size)) {
+            content = Arrays.copyOf(content, size);
+        } else {
+            content = Arrays.copyOf(content, HEAD_BYTES);
+            received = HEAD_BYTES;
+            refusal = new OverloadedException("the server has no memory for a request of " + length
+                    + " bytes until other long requests have arrived");
+        }
     }
 
     private void keep(ByteBuffer piece) {
@@ -74,14 +82,8 @@ final class ArrivingRequest implements FrameDecoder.Sink {
         refusal = null;
         if (length > HEAD_BYTES) {
             release();
-            connection.readOrWait();
         }
         content = NOTHING;
-    }
-
-    /** Whether the connection must not be read, because there is no memory for the rest of the request. */
-    boolean isWaiting() {
-        return memory.isWaiting();
     }
 
     /** Throws the refusal if only the head of the current request was handed on. */

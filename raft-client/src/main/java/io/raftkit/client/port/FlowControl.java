@@ -89,9 +89,8 @@ final class FlowControl {
         ofPort.written(bytes);
     }
 
-    /** {@code lacksMemory} says whether the arriving request waits for {@link RequestMemory}. */
-    void readOrWait(Channel channel, boolean lacksMemory) {
-        boolean mayRead = channel.isWritable() && !lacksMemory;
+    void readOrWait(Channel channel) {
+        boolean mayRead = channel.isWritable();
         boolean isReading = channel.config().isAutoRead();
         // With many groups, this limit is above the one in hasRoom, so that requests are refused before reading stops
         // for all groups.

@@ -20,8 +20,11 @@ import io.raftkit.session.SessionRequest;
 import io.raftkit.transport.netty.wire.FrameWriter;
 import io.raftkit.transport.netty.wire.ProtocolViolationException;
 import io.raftkit.transport.netty.wire.TransportLog;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -169,24 +172,38 @@ class ArrivingRequestTest {
     }
 
     @Test
-    void longRequestsWaitForMemoryAndAreAllAnswered() throws Exception {
-        for (int length : List.of(100_000, MIB, 3 * MIB, 5 * MIB)) {
-            Stream.generate(() -> query(length)).limit(4).forEach(Client::sendSome);
-        }
-        query(LIMIT + MIB); // passes when it is alone
-        long allowed = LIMIT + MIB + (long) clients.size() * (ArrivingRequest.HEAD_BYTES + READ_BYTES);
-
+    void longRequestsWithoutRoomAreRefusedAndNoConnectionWaits() throws Exception {
+        Stream.generate(() -> query(3 * MIB)).limit(8).forEach(Client::sendSome);
         while (clients.stream().filter(Client::sendSome).count() > 0) {
-            assertThat(clients.stream()
-                            .filter(client -> client.unsent.isReadable())
-                            .mapToLong(client -> client.unsent.readerIndex())
-                            .sum())
-                    .isLessThan(allowed);
+            assertThat(clients).allMatch(client -> client.channel.config().isAutoRead());
         }
 
+        int answered = 0;
         for (Client client : clients) {
-            client.assertAnswered();
+            String reply = client.reply();
+            if (!reply.contains("OverloadedException")) {
+                assertThat(reply).isEqualTo("" + client.request.body().hashCode());
+                answered++;
+            }
         }
+        assertThat(answered).isBetween(2, 3);
+    }
+
+    @Test
+    void aRefusedConnectionGetsItsTurnUnderASteadyLoad() {
+        RequestMemory memory = new RequestMemory(8L * LIMIT);
+        Deque<RequestMemory.Share> load = new ArrayDeque<>();
+        RequestMemory.Share starving = memory.open();
+        int attempts = 0;
+        do {
+            Optional.ofNullable(load.poll()).ifPresent(RequestMemory.Share::release);
+            for (RequestMemory.Share next = memory.open(); next.growTo(MIB / 2); next = memory.open()) {
+                load.add(next);
+            }
+            assertThat(++attempts).isLessThanOrEqualTo(2);
+        } while (!starving.growTo(MIB) || !starving.growTo(2 * LIMIT));
+
+        assertThat(attempts).isEqualTo(2);
     }
 
     @Test
@@ -197,17 +214,13 @@ class ArrivingRequestTest {
     }
 
     @Test
-    void shortRequestsNeverWaitAndAClientThatLeavesFreesItsMemory() throws Exception {
+    void shortRequestsAreNeverRefusedAndAClientThatLeavesFreesItsMemory() throws Exception {
         Client leaving = query(LIMIT).sendAllBut(MIB);
-        Client impatient = query(LIMIT).sendAllBut(0);
-        Client waiting = query(MIB).sendAllBut(0);
+        assertThat(query(MIB).sendAllBut(0).reply()).contains("OverloadedException", "no memory");
         query(60_000).sendAllBut(0).assertAnswered();
-        assertThat(waiting.unsent.isReadable()).isTrue();
 
-        impatient.channel.close().sync();
         leaving.channel.close().sync();
 
-        waiting.sendAllBut(0).assertAnswered();
         query(2 * LIMIT).sendAllBut(0).assertAnswered();
     }
 }
