@@ -39,7 +39,7 @@ public final class SessionExpiry {
      */
     private static final long MAX_STEP_NANOS = 2 * CHECK_NANOS;
 
-    /** The most sessions that one entry expires, to limit its size. The others wait for the next check. */
+    /** The most sessions that one entry expires, to limit its size. */
     private static final int MAX_AT_ONCE = 1_000;
 
     /** The log index of a session's last request, and the time since this leader noticed that request. */
@@ -56,7 +56,7 @@ public final class SessionExpiry {
     private volatile long leadingTerm;
 
     // Used on the apply loop.
-    private final Map<Long, Heard> heard = new HashMap<>();
+    private Map<Long, Heard> heard = new HashMap<>();
     private long measuredTerm;
     private long checkedAt;
     private long untilCheck = CHECK_NANOS;
@@ -164,9 +164,9 @@ public final class SessionExpiry {
         plannedWait = 0;
         leastLeft = Long.MAX_VALUE;
         checkedAt = now;
-        Map<Long, Heard> before = Map.copyOf(heard);
+        Map<Long, Heard> before = heard;
         List<Silent> silent = new ArrayList<>();
-        heard.clear();
+        heard = HashMap.newHashMap(before.size());
         for (SessionTable.Session session : state.sessions().all()) {
             Heard last = before.get(session.id);
             long silentNanos = last != null && last.index() == session.lastIndex ? last.silentNanos() + step : 0;
@@ -174,13 +174,14 @@ public final class SessionExpiry {
             leastLeft = Math.min(leastLeft, left);
             if (left > 0) {
                 untilCheck = Math.min(untilCheck, Math.max(left, MIN_CHECK_NANOS));
-            } else if (silent.size() < atOnce && !renewals.hasRenewalOf(session.id)) {
+            } else if (!renewals.hasRenewalOf(session.id)) {
                 silent.add(new Silent(session.id, session.lastIndex));
             }
             heard.put(session.id, new Heard(session.lastIndex, silentNanos));
         }
-        if (!silent.isEmpty()) {
-            propose.accept(new SessionRequest.Expire(term, silent));
+        for (int from = 0; from < silent.size(); from += atOnce) {
+            List<Silent> some = silent.subList(from, Math.min(silent.size(), from + atOnce));
+            propose.accept(new SessionRequest.Expire(term, List.copyOf(some)));
         }
     }
 }

@@ -170,4 +170,18 @@ class SessionExpiryTest {
         time.pass(Duration.ofSeconds(2));
         assertThat(proposed).isNotEmpty();
     }
+
+    @Test
+    void tenThousandSessionsThatDieTogetherEndTogether() {
+        for (int index = 2; index <= 10_000; index++) {
+            Bytes open = new SessionRequest.Open(5_000).encode();
+            state.apply(
+                    LogEntry.of(new LogId(1, index), EntryType.SESSION, 0, open), new Levels(Levels.SESSIONS, 0), 0);
+        }
+        lead(2);
+
+        time.pass(Duration.ofMillis(5_500));
+
+        assertThat(proposed).hasSize(10).doesNotHaveDuplicates();
+    }
 }
