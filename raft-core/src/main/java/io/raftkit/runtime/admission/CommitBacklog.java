@@ -67,6 +67,7 @@ final class CommitBacklog {
     private final Deque<Commit> commits = new ArrayDeque<>(0);
     private volatile long bytes;
     private long lastSettledAddedAt;
+    private long lastSettledAt;
     private boolean isExpiryScheduled;
 
     CommitBacklog(NodeSettings settings, Inbox inbox, EventLoop clock) {
@@ -77,6 +78,7 @@ final class CommitBacklog {
         this.inbox = inbox;
         this.clock = clock;
         this.pipeline = settings.limits().pipeline();
+        this.lastSettledAt = clock.nanoTime();
     }
 
     /**
@@ -215,12 +217,13 @@ final class CommitBacklog {
         }
     }
 
-    /** Stops counting forwarded commands that have timed out. No later answer may come to show that they were lost. */
+    /**
+     * Stops counting forwarded commands after a timeout without any answer. No later answer may come to show that they
+     * were lost. While answers arrive, commands that have timed out still fill the links, and so they still count.
+     */
     private synchronized void expire() {
         long now = clock.nanoTime();
-        while (!pace.isLeader()
-                && !batches.isEmpty()
-                && now - batches.getFirst().addedAt() >= timeoutNanos) {
+        while (!pace.isLeader() && !batches.isEmpty() && untilFirstIsLost(now) <= 0) {
             Batch lost = batches.remove();
             awaited.remove(lost.key());
             bytes -= lost.bytes();
@@ -228,8 +231,12 @@ final class CommitBacklog {
         recount();
         isExpiryScheduled = !pace.isLeader() && !batches.isEmpty();
         if (isExpiryScheduled) {
-            clock.schedule(batches.getFirst().addedAt() + timeoutNanos - now, this::expire);
+            clock.schedule(untilFirstIsLost(now), this::expire);
         }
+    }
+
+    private long untilFirstIsLost(long now) {
+        return timeoutNanos - Math.min(now - batches.getFirst().addedAt(), now - lastSettledAt);
     }
 
     void committed(long index) {
@@ -295,6 +302,7 @@ final class CommitBacklog {
                 pipeline.isRefusing(now),
                 now);
         lastSettledAddedAt = last.addedAt();
+        lastSettledAt = now;
         bytes -= size;
         recount();
         if (isRefusing(now) && pipeline.bytes() > pace.limits().host() / 2) { // the links or disks stay busy

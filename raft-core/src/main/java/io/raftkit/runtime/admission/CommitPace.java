@@ -1,5 +1,7 @@
 package io.raftkit.runtime.admission;
 
+import io.raftkit.model.RaftConfig;
+
 /**
  * Decides from the latency of commands how many bytes may be on the way to a commit (ADR 0067).
  *
@@ -51,7 +53,7 @@ final class CommitPace {
 
     private final long timeoutNanos;
     private volatile boolean isLeader;
-    private long guessBytes = GUESS_BYTES;
+    private long guessBytes;
 
     /** The latency without a backlog: the lowest since a command was alone. */
     private long baseNanos;
@@ -69,7 +71,7 @@ final class CommitPace {
     private long stallEndedAt;
 
     private volatile long lastLatency;
-    private volatile Limits limits = new Limits(GUESS_BYTES, GUESS_BYTES, 0);
+    private volatile Limits limits;
 
     /** In bytes per nanosecond. */
     private volatile double rate;
@@ -82,10 +84,21 @@ final class CommitPace {
 
     CommitPace(long timeoutNanos, long now) {
         this.timeoutNanos = timeoutNanos;
+        this.guessBytes = guess(GUESS_BYTES);
+        this.limits = new Limits(guessBytes, guessBytes, 0);
         this.saturatedUntil = now;
         this.throttledUntil = now;
         this.measuredAt = now;
         this.stallEndedAt = now;
+    }
+
+    /** A guess is for the default timeout. A shorter one shortens all allowed times, and so the bytes that they hold. */
+    private long guess(long bytes) {
+        return (long) (bytes
+                * Math.min(
+                        1,
+                        (double) timeoutNanos
+                                / RaftConfig.DEFAULTS.requestTimeout().toNanos()));
     }
 
     Limits limits() {
@@ -198,7 +211,7 @@ final class CommitPace {
     /** Forgets the rate, because the leader has changed. */
     void restart(boolean isLeaderNow, int followers, long now) {
         isLeader = isLeaderNow;
-        guessBytes = isLeader || followers <= 2 ? GUESS_BYTES : GUESS_BYTES / 2; // theirs add up at the leader
+        guessBytes = guess(isLeader || followers <= 2 ? GUESS_BYTES : GUESS_BYTES / 2); // theirs add up at the leader
         limits = new Limits(guessBytes, guessBytes, 0);
         lastingLatency = 0;
         lastLatency = 0;

@@ -145,4 +145,12 @@ class CommitPaceTest {
                 2100 refusing  200 in 2000 | SATURATED 300
                 """);
     }
+
+    @Test
+    void theGuessShrinksWithAShortTimeoutAndDoesNotGrowWithALongOne() {
+        long usual = new CommitPace(10_000_000_000L, 0).limits().group();
+
+        assertThat(new CommitPace(1_000_000_000L, 0).limits().group()).isEqualTo(usual / 10);
+        assertThat(new CommitPace(60_000_000_000L, 0).limits().group()).isEqualTo(usual);
+    }
 }
