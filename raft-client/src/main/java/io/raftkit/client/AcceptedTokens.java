@@ -2,6 +2,7 @@ package io.raftkit.client;
 
 import java.util.Collections;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The tokens that a {@link ClientPort} accepts. A set holds several tokens during a rotation, and is empty if no client
@@ -17,7 +18,7 @@ public record AcceptedTokens(Set<String> toRead, Set<String> toWrite, Set<String
     /**
      * Checks the tokens.
      *
-     * @throws IllegalArgumentException if a token has fewer than 16 characters, or is in two of the sets
+     * @throws IllegalArgumentException if a token has fewer than 16 characters or one outside ASCII, or is in two of the sets
      */
     public AcceptedTokens {
         toRead = checked(toRead);
@@ -32,11 +33,14 @@ public record AcceptedTokens(Set<String> toRead, Set<String> toWrite, Set<String
     }
 
     private static Set<String> checked(Set<String> tokens) {
-        if (tokens.stream().anyMatch(token -> token.length() < MIN_CHARACTERS)) {
+        if (tokens.stream().anyMatch(token -> token.strip().length() < MIN_CHARACTERS)) {
             throw new IllegalArgumentException("a token must have at least " + MIN_CHARACTERS
                     + " characters, for instance the output of 'openssl rand -hex 32'");
         }
-        return Set.copyOf(tokens);
+        if (tokens.stream().anyMatch(token -> token.chars().anyMatch(each -> each > '~'))) {
+            throw new IllegalArgumentException("a token must be in ASCII, because HTTP headers carry nothing else");
+        }
+        return tokens.stream().map(String::strip).collect(Collectors.toUnmodifiableSet());
     }
 
     /** Omits the tokens. */

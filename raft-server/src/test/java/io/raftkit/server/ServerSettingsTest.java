@@ -54,15 +54,7 @@ class ServerSettingsTest {
         TextSources.readProperties(given, properties);
         TextSources.readEnvironment(
                 given,
-                Map.of(
-                        "RAFTKIT_ELECTION_TIMEOUT",
-                        "3s",
-                        "RAFTKIT_IO",
-                        "nio",
-                        "RAFTKIT_PORT",
-                        "tcp://kubernetes",
-                        "RAFTKIT_HTTP",
-                        ""));
+                Map.of("RAFTKIT_ELECTION_TIMEOUT", "3s", "RAFTKIT_IO", "nio", "RAFTKIT_PORT", "tcp://kubernetes"));
         TextSources.readArguments(
                 given,
                 List.of(

@@ -12,6 +12,7 @@ import io.raftkit.client.protocol.Limits;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
+import io.raftkit.phrases.ByteOrderMarks;
 import io.raftkit.spi.CallbackThreads;
 import io.raftkit.transport.netty.tls.ConnectionSecurity;
 import io.raftkit.transport.netty.tls.PlainText;
@@ -120,9 +121,17 @@ public final class Connections {
      */
     CompletableFuture<String> tokenAfter(CompletableFuture<String> last) {
         if (options.token() instanceof ClientSettings.FixedToken fixed) {
-            return CompletableFuture.completedFuture(fixed.get());
+            return CompletableFuture.completedFuture(withoutPadding(fixed.get()));
         }
-        return last.isDone() ? CompletableFuture.supplyAsync(options.token(), this::executeApart) : last;
+        return last.isDone()
+                ? CompletableFuture.supplyAsync(
+                        () -> withoutPadding(options.token().get()), this::executeApart)
+                : last;
+    }
+
+    /** A token is often the content of a file. */
+    private static String withoutPadding(String token) {
+        return ByteOrderMarks.removedFrom(token).strip();
     }
 
     public UsedGroups groups() {

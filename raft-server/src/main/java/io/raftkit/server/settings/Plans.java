@@ -27,9 +27,20 @@ final class Plans {
                 given.find(Settings.CLIENTS).orElse(self.clients())));
     }
 
+    private static void requireNoOtherMembers(GivenSettings given) {
+        int members = given.find(Settings.CLUSTER_FILE)
+                .map(file -> ClusterFile.read(file).nodes().size())
+                .orElse(given.get(Settings.MEMBERS).size());
+        if (members > 1 || !given.get(Settings.JOIN).isEmpty()) {
+            throw BadInputException.of("{inMemory} runs a single node that shares nothing with the other members:"
+                    + " remove it, or remove {members}, {clusterFile} and {join}");
+        }
+    }
+
     private static ServerPlan membership(GivenSettings given) {
         NodeId id = given.orNull(Settings.ID);
         if (given.get(Settings.IN_MEMORY)) {
+            requireNoOtherMembers(given);
             NodeId alone = id == null ? NodeId.of("n1") : id;
             return ServerPlan.of(List.of(new Endpoint(alone, "memory:1")), alone);
         }

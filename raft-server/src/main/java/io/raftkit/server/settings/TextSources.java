@@ -1,10 +1,8 @@
 package io.raftkit.server.settings;
 
 import io.raftkit.phrases.ByteOrderMarks;
-import io.raftkit.phrases.Log;
 import io.raftkit.server.setup.Spelling;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
@@ -18,13 +16,16 @@ import java.util.regex.Pattern;
 
 /** Reads settings by name, from properties, the environment and flags. */
 public final class TextSources {
-    private static final Log LOG = Log.of(TextSources.class);
     private static final String PROPERTIES = "raftkit.";
     private static final String VARIABLES = "RAFTKIT_";
     private static final Pattern PREFIXED = Pattern.compile("(?i)raftkit[-_.](.*)");
 
-    /** Variables of the {@code raftkit} tool, often set in the shell that also starts a server, which ignores them. */
-    private static final List<String> OF_COMMAND_LINE = List.of("RAFTKIT_SERVER", "RAFTKIT_WITHOUT");
+    /**
+     * The variables of other programs, as {@code NAME=value}: those of the {@code raftkit} tool and of the Spring
+     * starter, and those that Kubernetes sets for a Service whose name begins with {@code raftkit}.
+     */
+    private static final Pattern OF_OTHERS = Pattern.compile("(?s)RAFTKIT_(SERVER|WITHOUT|COORDINATION_\\w+)=.*"
+            + "|RAFTKIT(_\\w+)?_((SERVICE_(HOST|PORT(_\\w+)?)|PORT_\\d+_\\w+)=|PORT=(tcp|udp|sctp)://).*");
 
     private static final Map<String, Setting<?>> ALL = all();
 
@@ -92,7 +93,6 @@ public final class TextSources {
         Map<String, String> all = new TreeMap<>(documentedLast(PROPERTIES));
         properties.stringPropertyNames().forEach(name -> all.put(name, properties.getProperty(name)));
         properties.forEach((name, value) -> all.put(name.toString(), value.toString())); // non-string values too
-        List<String> unknown = new ArrayList<>();
         all.forEach((key, value) -> {
             String name = ByteOrderMarks.removedFrom(key); // Properties.load leaves one in the first key
             if (name.contains("\0") && key(name.replace("\0", "")).contains("raftkit")) {
@@ -102,54 +102,43 @@ public final class TextSources {
             if (name.startsWith(PROPERTIES)) {
                 apply(given, find(name.substring(PROPERTIES.length()), name), name, value);
                 noteSource(given, Spelling.PROPERTIES);
-            } else if (readIfKnown(given, name, value, unknown)) {
+            } else if (readIfPrefixed(given, name, value)) {
                 noteSource(given, Spelling.PROPERTIES);
             }
         });
-        warnOfUnknown("properties", unknown);
     }
 
-    /** Reads the {@code RAFTKIT_} variables as settings. An empty variable counts as not set, as in a shell. */
+    /** Reads the {@code RAFTKIT_} variables as settings. */
     public static void readEnvironment(GivenSettings given, Map<String, String> variables) {
-        List<String> unknown = new ArrayList<>();
         Map<String, String> all = new TreeMap<>(documentedLast(VARIABLES));
         all.putAll(variables);
         all.forEach((name, value) -> {
-            if (readIfKnown(given, name, value, unknown)) {
+            if (readIfPrefixed(given, name, value)) {
                 noteSource(given, Spelling.VARIABLES);
             }
         });
-        warnOfUnknown("environment variables", unknown);
     }
 
     /**
-     * Reads a setting whose name has the prefix in any spelling, and returns whether it did. Other programs may use
-     * such names too, so an unknown name is only added to {@code unknown}.
+     * Reads a setting whose name has the prefix in any spelling, and returns whether it did. A misspelt name or an empty
+     * value is refused, because ignoring the setting of a token would leave a port open.
      */
-    private static boolean readIfKnown(GivenSettings given, String name, String value, List<String> unknown) {
+    private static boolean readIfPrefixed(GivenSettings given, String name, String value) {
         Matcher prefixed = PREFIXED.matcher(name);
-        if (!prefixed.matches() || value.isEmpty() || OF_COMMAND_LINE.contains(name)) {
+        if (!prefixed.matches() || OF_OTHERS.matcher(name + "=" + value).matches()) {
             return false;
         }
-        RemovedSettings.refuse(prefixed.group(1), name);
-        Setting<?> setting = ALL.get(key(prefixed.group(1)));
-        if (setting == null) {
-            unknown.add(name);
-        } else {
-            apply(given, setting, name, value);
+        Setting<?> setting = find(prefixed.group(1), name);
+        if (value.isBlank()) {
+            throw new IllegalArgumentException(name + " is empty: give it a value, or remove it");
         }
-        return setting != null;
+        apply(given, setting, name, value);
+        return true;
     }
 
     /** A later name overrides an earlier one, so the documented spelling wins. */
     private static Comparator<String> documentedLast(String prefix) {
         return Comparator.comparing((String name) -> name.startsWith(prefix)).thenComparing(Comparator.naturalOrder());
-    }
-
-    private static void warnOfUnknown(String kind, List<String> names) {
-        if (!names.isEmpty()) {
-            LOG.warn("ignoring {} that are not server settings: {}", kind, names);
-        }
     }
 
     public static void readArguments(GivenSettings given, List<String> arguments) {

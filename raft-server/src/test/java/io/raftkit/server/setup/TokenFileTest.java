@@ -112,4 +112,33 @@ class TokenFileTest {
         assertThatThrownBy(() -> new TokenFile("adminTokenFile", file))
                 .hasMessageContaining("if your token begins with #, replace it");
     }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "${RAFTKIT_ADMIN_TOKEN}",
+                "$RAFTKIT_ADMIN_TOKEN",
+                "{{.Values.adminToken}}",
+                "0123456789abcd\u00e9f"
+            })
+    void placeholderOrTextOutsideAsciiIsNoToken(String line) throws IOException {
+        Path file = write(line);
+
+        assertThatThrownBy(() -> new TokenFile("adminTokenFile", file)).hasMessageMatching(".*(variable|ASCII).*");
+        assertThat(afterChangeTo(line + "\nNEW")).containsExactly(NEW);
+    }
+
+    @Test
+    void fileThatStaysDeletedRevokes() throws IOException {
+        Path path = write("OLD");
+        TokenFile file = new TokenFile("adminTokenFile", path);
+        Files.delete(path);
+        for (int i = 0; i <= TokenFile.RELOADS_TO_SETTLE; i++) {
+            assertThat(file.tokens()).containsExactly(OLD);
+            file.reload(Spelling.FLAGS);
+        }
+
+        assertThat(file.tokens()).isEmpty();
+        assertThat(file.risks()).anyMatch(risk -> risk.description().contains("cannot be read"));
+    }
 }

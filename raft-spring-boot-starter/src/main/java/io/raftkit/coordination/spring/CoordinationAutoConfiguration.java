@@ -105,6 +105,7 @@ public final class CoordinationAutoConfiguration {
                 LOG.info("RaftKit runs a temporary node in memory, because spring.context.exit ends this run");
                 return start(given, context, RaftServerBuilder::inMemory);
             }
+            NodeProperties.checkInMemory(given, context.getEnvironment());
             CoordinationProperties.Tls named = given.inMemory() ? null : given.tls();
             TlsOptions tls = named == null
                     ? null

@@ -17,6 +17,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.core.env.Environment;
+import org.springframework.core.env.PropertySource;
 import org.springframework.util.StringUtils;
 
 /** Translates the properties into the settings of a {@link RaftServer}, which checks them. */
@@ -33,6 +38,10 @@ final class NodeProperties {
      * restart does not change the members.
      */
     private static final Duration REMOVE_PODS_AFTER = Duration.ofMinutes(5);
+
+    /** Spring's names for the properties of a test's annotations, of its methods, and of a context runner. */
+    private static final Set<String> SOURCES_OF_TESTS =
+            Set.of("Inlined Test Properties", "Dynamic Test Properties", "test");
 
     private NodeProperties() {}
 
@@ -53,6 +62,32 @@ final class NodeProperties {
         put(all, "request-timeout", given.requestTimeout());
         addTuning(given, all);
         return all;
+    }
+
+    /** Refuses {@code in-memory} beside the properties of a cluster, unless a test has set it as its own property. */
+    static void checkInMemory(CoordinationProperties given, Environment environment) {
+        boolean hasCluster = given.members().size() > 1
+                || !given.join().isEmpty()
+                || !given.servers().isEmpty()
+                || given.clusterFile() != null
+                || given.statefulSet() != null;
+        if (given.inMemory() && hasCluster && !isSetByTest(environment)) {
+            throw SetupException.of(
+                    "in-memory",
+                    "runs a single node that shares no locks with the configured cluster: remove it, or remove that"
+                            + " cluster's properties. A test may set it in @SpringBootTest(properties = ..)");
+        }
+    }
+
+    private static boolean isSetByTest(Environment environment) {
+        ConfigurationPropertyName name = ConfigurationPropertyName.of(SetupException.property("in-memory"));
+        for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
+            if (source.getConfigurationProperty(name) != null) {
+                return source.getUnderlyingSource() instanceof PropertySource<?> origin
+                        && SOURCES_OF_TESTS.contains(origin.getName());
+            }
+        }
+        return false;
     }
 
     /** The names of the given properties that have no effect without a node. */

@@ -180,4 +180,16 @@ class PropertiesIT {
                     .doesNotContainKeys("rejoin", "remove-after");
         }
     }
+
+    @Test
+    void onlyATestMayReplaceAClusterByANodeInMemory() {
+        String cluster = "members=n1=:7001,n2=:7002";
+
+        with("in-memory=true " + cluster).run(context -> assertThat(context).hasSingleBean(Coordination.class));
+        try (Applications applications = new Applications()) {
+            assertThatThrownBy(() ->
+                            applications.start(Plain.class, "in-memory=true", cluster, "--logging.level.root=off"))
+                    .hasStackTraceContaining("shares no locks with the configured cluster");
+        }
+    }
 }
