@@ -166,6 +166,18 @@ public record Credentials(
                 .orElseThrow();
     }
 
+    /**
+     * When the trusted authority of this chain expires, if it is known. The JDK never checks that date, but curl and
+     * browsers do. Of several certificates of one authority, the latest counts.
+     */
+    Optional<Instant> authorityValidUntil() {
+        X500Principal issuer = chain.getLast().getIssuerX500Principal();
+        return authorities.stream()
+                .filter(each -> each.getSubjectX500Principal().equals(issuer))
+                .map(each -> each.getNotAfter().toInstant())
+                .max(Comparator.naturalOrder());
+    }
+
     private static boolean isKeyOf(PublicKey certified, PrivateKey key) throws GeneralSecurityException {
         Signature signature = Signature.getInstance(signatureOf(certified.getAlgorithm()));
         if (signature.getAlgorithm().equals("RSASSA-PSS")) {

@@ -32,9 +32,9 @@ public final class Pem {
     private static final Pattern KEY =
             Pattern.compile("-----BEGIN (RSA |EC |)PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END \\1PRIVATE KEY-----");
 
-    /** A block that is no part of a key, at the start of a line or right after another. Its end may be missing. */
+    /** A block of certificates, at the start of a line or right after another block. Its end may be missing. */
     private static final Pattern CERTIFICATES =
-            Pattern.compile("(?m)(?:^|\\G)-----BEGIN (?![A-Z ]*PRIVATE KEY|EC PARAMETERS)([^-\\n]*)-----"
+            Pattern.compile("(?m)(?:^|(?<=[A-Z0-9]-----))-----BEGIN ((?:[A-Z0-9.]+ )?CERTIFICATE|PKCS7|CMS)-----"
                     + "[^-]*(?<end>-----END \\1-----)?");
 
     private static final int SEQUENCE = 0x30;
@@ -82,7 +82,7 @@ public final class Pem {
         return found;
     }
 
-    /** Drops keys, comments and indentation, which the JDKs treat differently. */
+    /** Drops comments, indentation and other blocks, such as keys or revocation lists, which the JDK would refuse. */
     private static String blocksOfCertificates(String file, String text) throws CertificateException {
         Matcher block = CERTIFICATES.matcher(
                 ByteOrderMarks.removedFrom(text).lines().map(String::strip).collect(Collectors.joining("\n")));

@@ -104,9 +104,10 @@ public final class ReloadingCertificates implements RiskSource {
         }
     }
 
-    /** When the certificate in use, or one of its intermediate ones, expires. */
+    /** When the certificate in use, one of its intermediate ones, or its authority expires. */
     public Instant expiry() {
-        return credentials.validUntil();
+        Credentials used = credentials;
+        return used.authorityValidUntil().filter(used.validUntil()::isAfter).orElse(used.validUntil());
     }
 
     /** The newest TLS contexts, for new connections. */
@@ -149,10 +150,13 @@ public final class ReloadingCertificates implements RiskSource {
     }
 
     private void warnBeforeExpiry() {
-        Instant end = credentials.validUntil();
-        Duration validity = Duration.between(credentials.validFrom(), end);
+        Instant end = expiry();
+        Duration validity = Duration.between(credentials.validFrom(), credentials.validUntil());
         if (Instant.now().isAfter(end.minus(validity.dividedBy(WARN_AT_FRACTION)))) {
-            log.risk(Risk.Kind.CREDENTIALS, EXPIRING, "it is valid until " + end);
+            log.risk(
+                    Risk.Kind.CREDENTIALS,
+                    EXPIRING,
+                    (end.equals(credentials.validUntil()) ? "it" : "its authority") + " is valid until " + end);
         } else {
             log.resolved(EXPIRING);
         }

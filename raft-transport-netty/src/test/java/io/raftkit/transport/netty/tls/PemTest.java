@@ -52,4 +52,12 @@ class PemTest {
         assertThatThrownBy(() -> subjects(FIRST + new String(SECOND.getBytes(UTF_16LE), ISO_8859_1)))
                 .hasMessageContaining("the trust file has text in UTF-16");
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"X509 CRL", "DH PARAMETERS", "PRIVATE KEY", "CERTIFICATE REQUEST"})
+    void otherBlocksAreIgnoredAlsoWithoutALineBreak(String kind) throws CertificateException {
+        String block = "-----BEGIN " + kind + "-----\nAAAA\n-----END " + kind + "-----";
+
+        assertThat(subjects(block + FIRST + block + "\n" + SECOND + block)).isEqualTo(subjects(FIRST + SECOND));
+    }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.CertificateBuilder.Algorithm;
 import io.netty.pkitesting.X509Bundle;
 import io.raftkit.error.TransportException;
@@ -378,5 +379,28 @@ class ReloadingCertificatesTest {
         AUTHORITY.options(directory, AUTHORITY.of("n1"));
         certificates.reload();
         assertThat(certificates.risks()).isEmpty();
+    }
+
+    @Test
+    void anAuthorityThatExpiresFirstDecidesTheExpiry() throws Exception {
+        Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+        CertificateBuilder builder = new CertificateBuilder().notBefore(now.minus(1, ChronoUnit.DAYS));
+        X509Bundle authority = builder.copy()
+                .subject("CN=ending")
+                .notAfter(now.plusSeconds(3_600))
+                .setIsCertificateAuthority(true)
+                .buildSelfSigned();
+        X509Bundle own = builder.subject("CN=n1")
+                .addSanDnsName("n1")
+                .notAfter(now.plus(90, ChronoUnit.DAYS))
+                .buildIssuedBy(authority);
+        write("node.pem", own.getCertificatePEM());
+        write("node.key", own.getPrivateKeyPEM());
+        write("trust.pem", authority.getCertificatePEM());
+
+        ReloadingCertificates certificates = read();
+
+        assertThat(certificates.expiry()).isEqualTo(now.plusSeconds(3_600));
+        assertThat(certificates.risks()).anyMatch(risk -> risk.description().contains("its authority is valid until"));
     }
 }
