@@ -1,5 +1,6 @@
 /** Contracts for adapters and state machines, clusters for tests, and the simulation. */
 module io.raftkit.testkit {
+    requires jdk.management;
     requires transitive io.raftkit.core;
     requires transitive org.junit.jupiter.api;
     requires java.management;

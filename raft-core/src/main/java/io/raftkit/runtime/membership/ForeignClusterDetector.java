@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  *       another cluster with the same origin. That ends when a second member joins, which shows the operator's choice.
  * </ul>
  *
- * <p>Both need a server that answers at the address that this node has for it. A copy that was recovered for a drill has
- * the same id and ancestry, and may well connect to the live servers, but it does so from another address.
+ * <p>Both need a server that answers at the address that this node has for it. A copy for a drill has no
+ * ancestry, so it is neither.
  */
 @NodeScope
 public final class ForeignClusterDetector {
@@ -126,10 +126,6 @@ public final class ForeignClusterDetector {
             return;
         }
         boolean isDue = note(peer, theirs);
-        if (settings.limits().isShared()) {
-            // A host has one connection for all groups, and refuses a second server with the id of a connected one.
-            metAtItsAddress(peer, theirs);
-        }
         if (isDue && (hasConnections || Lineage.supersedes(own, theirs))) {
             // Hosts accept connections from any cluster, so only a message reveals the mismatch to the peer. For a
             // standalone node, it also shows who answers at the peer's address.

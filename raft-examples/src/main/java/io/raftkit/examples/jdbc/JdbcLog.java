@@ -33,6 +33,10 @@ import java.util.UUID;
  * stops the node, also a full disk.
  */
 public final class JdbcLog implements BlockingLog, RiskSource {
+    private static final String RANGE =
+            " FROM raft_log_entry WHERE log_index > ? AND log_index <= ? ORDER BY log_index";
+    private static final int RECOVERY_BYTES = 4 << 20;
+
     private final Database database;
     private final Sql sql;
 
@@ -48,14 +52,12 @@ public final class JdbcLog implements BlockingLog, RiskSource {
         createIfNew();
         RecoveredLog.Scan log =
                 sql.list("SELECT * FROM raft_log_head", JdbcLog::head).getFirst();
-        RecoveredLog recovered = sql.query("SELECT * FROM raft_log_entry ORDER BY log_index", rows -> {
-            while (rows.next()) {
-                log.append(entry(rows, log.lastIndex() + 1));
-            }
-            return log.finish();
-        });
+        long after = 0;
+        for (long upTo; (upTo = lastWithin(after, Long.MAX_VALUE, RECOVERY_BYTES)) > after; after = upTo) {
+            entries(after, upTo, log.lastIndex() + 1).forEach(log::append);
+        }
         sql.commit();
-        return recovered;
+        return log.finish();
     }
 
     private void createIfNew() throws IOException {
@@ -127,24 +129,35 @@ public final class JdbcLog implements BlockingLog, RiskSource {
 
     @Override
     public List<LogEntry> read(long after, long upTo, long maxBytes) throws IOException {
-        String range = "SELECT * FROM raft_log_entry WHERE log_index > ? AND log_index <= ? ORDER BY log_index";
-        return sql.query(range, rows -> entries(rows, after + 1, maxBytes), after, upTo);
+        boolean hasFirst = !sql.list("SELECT 1 FROM raft_log_entry WHERE log_index = ?", row -> true, after + 1)
+                .isEmpty();
+        return hasFirst ? entries(after, lastWithin(after, upTo, maxBytes), after + 1) : List.of();
     }
 
-    private List<LogEntry> entries(ResultSet rows, long first, long maxBytes) throws SQLException {
-        List<LogEntry> entries = new ArrayList<>();
-        long bytes = 0;
-        while ((bytes <= maxBytes || entries.isEmpty()) && rows.next()) {
-            if (entries.isEmpty() && rows.getLong("log_index") != first) {
-                break; // the first requested entry is not in the log, for example after a compaction
+    /**
+     * The last index up to which the entries after {@code after} fit into {@code maxBytes}; the first one always does.
+     * A driver holds many rows in the heap at once, so no query may select more content than its caller wants.
+     */
+    private long lastWithin(long after, long upTo, long maxBytes) throws IOException {
+        Sql.Call<ResultSet, Long> sum = rows -> {
+            long last = after;
+            for (long bytes = 0; rows.next() && ((bytes += rows.getLong(2)) <= maxBytes || last == after); ) {
+                last = rows.getLong(1);
             }
-            LogEntry entry = entry(rows, first + entries.size());
-            bytes += entry.sizeBytes();
-            if (bytes <= maxBytes || entries.isEmpty()) {
-                entries.add(entry);
+            return last;
+        };
+        return sql.query("SELECT log_index, length(content)" + RANGE, sum, after, upTo);
+    }
+
+    private List<LogEntry> entries(long after, long upTo, long first) throws IOException {
+        Sql.Call<ResultSet, List<LogEntry>> parse = rows -> {
+            List<LogEntry> entries = new ArrayList<>();
+            while (rows.next()) {
+                entries.add(entry(rows, first + entries.size()));
             }
-        }
-        return entries;
+            return entries;
+        };
+        return sql.query("SELECT content" + RANGE, parse, after, upTo);
     }
 
     /** Parses the row's entry. Fails if it is corrupt or does not have the given {@code index}. */

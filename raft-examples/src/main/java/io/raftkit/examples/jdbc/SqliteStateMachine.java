@@ -20,8 +20,10 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +58,12 @@ public abstract class SqliteStateMachine
     private static final Predicate<String> IS_OF_CONNECTION =
             beginsWith("PRAGMA(?!\\s+(\\w+\\.)?(user_version|application_id))|ATTACH"
                     + "|CREATE\\s+TEMP(ORARY)?|CREATE[^(.]*\\stemp(?=\\.)");
+
+    /** A comment, a quoted text or name, a word, or any other character. */
+    private static final Pattern TOKEN =
+            Pattern.compile("(?s)(?<blank>\\s+|--[^\\n]*|/\\*.*?\\*/)|'[^']*'|\"[^\"]*\"|`[^`]*`|\\[[^]]*]|\\w+|.");
+
+    private static final Predicate<String> IS_TRIGGER = beginsWith("CREATE\\s+(TEMP(ORARY)?\\s+)?TRIGGER");
 
     private final Path file;
     private final Path scratch;
@@ -114,8 +122,32 @@ public abstract class SqliteStateMachine
                 .asMatchPredicate();
     }
 
-    private static String[] only(Predicate<String> condition, String[] statements) {
-        return Stream.of(statements).filter(condition).toArray(String[]::new);
+    private static String[] only(Predicate<String> condition, String[] texts) {
+        return Stream.of(texts)
+                .flatMap(text -> statements(text).stream())
+                .filter(condition)
+                .toArray(String[]::new);
+    }
+
+    /** Splits a text at its semicolons, as SQLite does: a trigger ends only after "; END". */
+    private static List<String> statements(String text) {
+        List<String> statements = new ArrayList<>();
+        String last = "";
+        boolean isAfterEnd = false;
+        int from = 0;
+        for (Matcher token = TOKEN.matcher(text); token.find(); ) {
+            if (token.group("blank") == null) {
+                if (token.group().equals(";")
+                        && (isAfterEnd || !IS_TRIGGER.test(text.substring(from, token.start())))) {
+                    statements.add(text.substring(from, token.start()));
+                    from = token.end();
+                }
+                isAfterEnd = last.equals(";") && token.group().equalsIgnoreCase("END");
+                last = token.group();
+            }
+        }
+        statements.add(text.substring(from));
+        return statements;
     }
 
     private static boolean wasOpened(Connection db) throws SQLException {
@@ -316,11 +348,11 @@ public abstract class SqliteStateMachine
         disconnect(connection);
     }
 
-    /** Executes statements without parameters. */
+    /** Executes statements without parameters. A text may have several. */
     protected static void run(Connection db, String... statements) throws SQLException {
         for (String sql : statements) {
             try (Statement statement = db.createStatement()) {
-                statement.execute(sql);
+                statement.executeUpdate(sql); // execute(..) would ignore all statements after the first
             }
         }
     }

@@ -11,6 +11,7 @@ import io.raftkit.spi.Envelope;
 import io.raftkit.spi.Transport;
 import java.io.IOException;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
@@ -86,8 +87,16 @@ final class StdioTransport implements Transport {
         delivery.readLock().lock();
         try {
             Receiver current = receiver;
-            if (current != null && isOfThisCluster(line)) {
+            if (current == null || !isOfThisGroup(line)) {
+                return;
+            }
+            ClusterId own = cluster;
+            ClusterId theirs =
+                    new ClusterId(UUID.fromString(line.body().path("cluster").asString("")));
+            if (theirs.equals(own) || theirs.equals(ClusterId.NONE) || own.equals(ClusterId.NONE)) {
                 current.receive(NodeId.of(line.src()), MessageCodec.decode(message(line)));
+            } else {
+                current.metAtItsAddress(NodeId.of(line.src()), theirs); // a name is an address here
             }
         } catch (IOException | MalformedMessageException | IllegalArgumentException e) {
             LOG.warn("dropped a message from {}: {}", line.src(), e.getMessage());
@@ -104,15 +113,10 @@ final class StdioTransport implements Transport {
         return Bytes.wrap(message);
     }
 
-    /** Whether the message has this node's group id and cluster id. An unknown cluster id on either side matches. */
-    private boolean isOfThisCluster(JsonMessage line) {
+    private boolean isOfThisGroup(JsonMessage line) {
         Local self = local;
-        String own = cluster.toString();
-        String other = line.body().path("cluster").asString("");
-        String unknown = ClusterId.NONE.toString();
         return self != null
-                && line.body().path("group").asString("").equals(self.group().value())
-                && (own.equals(other) || own.equals(unknown) || other.equals(unknown));
+                && line.body().path("group").asString("").equals(self.group().value());
     }
 
     @Override

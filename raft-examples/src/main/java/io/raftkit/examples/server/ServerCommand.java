@@ -179,9 +179,10 @@ public final class ServerCommand implements Callable<Integer> {
         try {
             RaftServerBuilder builder = withFlags(builder().environment(), command);
             // Not checked by picocli, which would report a misspelt flag as a missing one.
-            if (id < 1 || data == null || source == null) {
+            if (id < 1 || data == null || (source == null && !hasMembers())) {
                 throw new ParameterException(
-                        command, "a server needs an --id of at least 1, --data, and either --config or --join");
+                        command,
+                        "a server needs an --id of at least 1, --data, and one of --config, --members and --join");
             }
             server = builder.start();
         } catch (ConflictingSettingsException e) {
@@ -203,6 +204,11 @@ public final class ServerCommand implements Callable<Integer> {
         return 0;
     }
 
+    private boolean hasMembers() {
+        return System.getenv("RAFTKIT_MEMBERS") != null
+                || settings.stream().anyMatch(flag -> flag.startsWith("--members"));
+    }
+
     private RaftServerBuilder builder() {
         RaftServerBuilder builder = RaftServer.builder()
                 .config(RaftConfig.builder()
@@ -221,7 +227,7 @@ public final class ServerCommand implements Callable<Integer> {
         } else {
             builder.stateMachine(new KeyValueStore());
         }
-        if (source != null && source.joining != null && http == null) {
+        if ((source == null || source.joining != null) && http == null) {
             builder.http(":" + (FIRST_HTTP_PORT + id));
         }
         return builder;

@@ -274,4 +274,21 @@ class SqliteStateMachineTest {
             assertThatThrownBy(() -> state.commit(FIRST)).hasMessageContaining("database is full");
         }
     }
+
+    @Test
+    void allStatementsOfATextRunAndOnlyThoseOfTheConnectionRunAgain() {
+        String script = """
+                PRAGMA foreign_keys = ON; INSERT INTO customer VALUES (1, 'a;b'); -- once;
+                CREATE TEMP TRIGGER mark AFTER INSERT ON purchase BEGIN UPDATE customer SET fax = 'end;'; END;
+                """;
+        new Shop(directory, script).close();
+
+        try (Shop shop = new Shop(directory, script)) {
+            apply(shop, "INSERT INTO purchase VALUES (1); INSERT INTO purchase VALUES (1)");
+
+            assertThat(query(shop, "SELECT count(*) FROM purchase")).isEqualTo("2");
+            assertThat(query(shop, "SELECT group_concat(fax) FROM customer")).isEqualTo("end;");
+            assertThat(apply(shop, "INSERT INTO purchase VALUES (7)")).isEqualTo("refused");
+        }
+    }
 }

@@ -35,6 +35,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -72,6 +73,8 @@ public final class GrpcTransport implements Transport {
     private static final long KEEP_ALIVE_SECONDS = 10;
     private static final Metadata.Key<String> FROM = Metadata.Key.of("raft-from", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> TO = Metadata.Key.of("raft-to", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Metadata.Key<String> CLUSTER =
+            Metadata.Key.of("raft-cluster", Metadata.ASCII_STRING_MARSHALLER);
     private static final MethodDescriptor<Bytes, Bytes> EXCHANGE = MethodDescriptor.newBuilder(
                     new Frames(), new Frames())
             .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
@@ -254,7 +257,7 @@ public final class GrpcTransport implements Transport {
 
                     @Override
                     public void onMessage(Bytes frame) {
-                        deliver(peer.id(), frame);
+                        var _ = deliver(peer.id(), frame);
                         call.request(1);
                     }
 
@@ -264,6 +267,10 @@ public final class GrpcTransport implements Transport {
                         channel.shutdownNow();
                         channels.remove(peer);
                         ended(outgoing, stream);
+                        String theirs = trailers.get(CLUSTER);
+                        if (theirs != null && !isClosed) {
+                            receiver.metAtItsAddress(peer.id(), new ClusterId(UUID.fromString(theirs)));
+                        }
                     }
                 },
                 headers);
@@ -284,8 +291,14 @@ public final class GrpcTransport implements Transport {
         return new ServerCall.Listener<>() {
             @Override
             public void onMessage(Bytes frame) {
-                deliver(stream.peer, frame);
-                call.request(1);
+                if (deliver(stream.peer, frame)) {
+                    call.request(1);
+                } else { // tells the caller which cluster has this address
+                    Metadata trailers = new Metadata();
+                    trailers.put(CLUSTER, cluster.toString());
+                    stream.end(() -> call.close(Status.FAILED_PRECONDITION, trailers));
+                    ended(incoming, stream);
+                }
             }
 
             @Override
@@ -295,23 +308,24 @@ public final class GrpcTransport implements Transport {
         };
     }
 
-    private void deliver(NodeId from, Bytes frame) {
-        if (isClosed) {
-            return;
-        }
+    /** Returns false if the message is of another cluster. */
+    private boolean deliver(NodeId from, Bytes frame) {
         try {
             // Empty for a kind of message that only a newer release knows.
-            MessageCodec.decode(frame, unknownKind -> {}).ifPresent(envelope -> {
-                ClusterId theirs = envelope.cluster();
-                if (theirs.equals(cluster) || theirs.equals(ClusterId.NONE) || cluster.equals(ClusterId.NONE)) {
-                    receiver.receive(from, envelope);
-                } else {
-                    receiver.met(from, theirs);
-                }
-            });
+            Envelope envelope = MessageCodec.decode(frame, unknownKind -> {}).orElse(null);
+            if (envelope == null || isClosed) {
+                return true;
+            }
+            ClusterId theirs = envelope.cluster();
+            if (!theirs.equals(cluster) && !theirs.equals(ClusterId.NONE) && !cluster.equals(ClusterId.NONE)) {
+                receiver.met(from, theirs);
+                return false;
+            }
+            receiver.receive(from, envelope);
         } catch (MalformedMessageException e) {
             LOG.warn("{} drops a message of {}", self, from, e);
         }
+        return true;
     }
 
     private void ended(Map<NodeId, Stream> streams, Stream stream) {
@@ -326,6 +340,7 @@ public final class GrpcTransport implements Transport {
         private final BooleanSupplier isReady;
         private final Consumer<Bytes> call;
         private boolean isCongested;
+        private boolean hasEnded;
 
         Stream(NodeId peer, BooleanSupplier isReady, Consumer<Bytes> call) {
             this.peer = peer;
@@ -335,12 +350,22 @@ public final class GrpcTransport implements Transport {
 
         /** Queues a message, or drops it if the queue is full. */
         synchronized void offer(Bytes frame) {
+            if (hasEnded) {
+                return;
+            }
             boolean wasCongested = isCongested;
             isCongested = !isReady.getAsBoolean();
             if (!isCongested) {
                 call.accept(frame);
             } else if (!wasCongested) {
                 events.execute(() -> receiver.congested(peer));
+            }
+        }
+
+        synchronized void end(Runnable close) {
+            if (!hasEnded) {
+                hasEnded = true;
+                close.run();
             }
         }
     }

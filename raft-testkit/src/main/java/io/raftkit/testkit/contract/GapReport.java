@@ -9,16 +9,36 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 import org.junit.jupiter.api.extension.TestWatcher;
+import org.opentest4j.TestAbortedException;
 
 /**
  * Says at the end of a contract that has passed what it did not check. Prints to standard error, because a test may
  * have no logger, and Maven does not show JUnit's report entries.
  */
-final class GapReport implements AfterEachCallback, TestWatcher, AfterAllCallback {
+final class GapReport implements TestExecutionExceptionHandler, AfterEachCallback, TestWatcher, AfterAllCallback {
     private final Set<String> gaps = new LinkedHashSet<>();
     private final Map<String, Set<String>> skippedByReason = new TreeMap<>();
     private boolean hasFailed;
+    private boolean hasNamedObstacle;
+
+    /** Fails only the first test for a reason that all share, and skips the others. */
+    @Override
+    public synchronized void handleTestExecutionException(ExtensionContext context, Throwable failure)
+            throws Throwable {
+        String obstacle = context.getRequiredTestInstance() instanceof RunnerCheck contract
+                ? contract.obstacle().orElse(null)
+                : null;
+        if (obstacle == null || failure instanceof TestAbortedException) {
+            throw failure;
+        }
+        if (hasNamedObstacle) {
+            throw new TestAbortedException(obstacle);
+        }
+        hasNamedObstacle = true;
+        throw new AssertionError(obstacle, failure);
+    }
 
     @Override
     public synchronized void afterEach(ExtensionContext context) {

@@ -1,5 +1,6 @@
 package io.raftkit.testkit.contract;
 
+import com.sun.management.ThreadMXBean;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.EntryType;
 import io.raftkit.model.GroupId;
@@ -8,6 +9,7 @@ import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.LogWrite;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
@@ -22,6 +24,9 @@ final class LargeLog {
     private static final int ENTRIES_PER_WRITE = 32;
     private static final Guarantee WHOLE = new Guarantee("a log of " + MIB + " MiB is recovered whole");
 
+    private static final int MAX_MIB_OF_A_READ = 16;
+    private static final Guarantee FRUGAL = new Guarantee("a read loads little more than maxBytes into the heap");
+
     private LargeLog() {}
 
     static void check(Supplier<LogStore> opener) {
@@ -35,7 +40,19 @@ final class LargeLog {
                         entriesAfter(after),
                         store.read(after, after + ENTRIES_PER_WRITE, Long.MAX_VALUE));
             }
+            checkHeapOfRead(store);
         }
+    }
+
+    /** A database driver fetches many rows at once, also those that the store then ignores. */
+    private static void checkHeapOfRead(LogStore store) {
+        ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+        long before = threads.getCurrentThreadAllocatedBytes();
+        int count = store.read(0, ENTRIES, 1).size();
+        long mib = (threads.getCurrentThreadAllocatedBytes() - before) >> 20;
+        FRUGAL.check(
+                mib < MAX_MIB_OF_A_READ,
+                "read() has allocated " + mib + " MiB to return " + count + " entry of 256 KiB");
     }
 
     private static void write(Supplier<LogStore> opener) {

@@ -23,6 +23,7 @@ import io.raftkit.testkit.files.CrashFileSystem;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,7 @@ public abstract class LogStoreContract extends RunnerCheck {
 
     private final List<LogStoreUnderTest> logs = new ArrayList<>();
     private @Nullable CrashFileSystem files;
+    private @Nullable CrashFileSystem lastDisk;
     private int directories;
 
     /** For subclasses, which implement {@link #open}. */
@@ -101,7 +103,15 @@ public abstract class LogStoreContract extends RunnerCheck {
     }
 
     final CrashFileSystem emptyDisk() {
-        return imitatesWindows() ? CrashFileSystem.likeWindows() : CrashFileSystem.create();
+        lastDisk = imitatesWindows() ? CrashFileSystem.likeWindows() : CrashFileSystem.create();
+        return lastDisk;
+    }
+
+    @Override
+    final Optional<String> obstacle() {
+        return Optional.ofNullable(lastDisk)
+                .filter(CrashFileSystem::hasRefusedMapping)
+                .map(_ -> "The store maps files into memory. " + REAL_FILES);
     }
 
     private LogStoreUnderTest newLog() {

@@ -3,6 +3,7 @@ package io.raftkit.testkit.contract;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateRows;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -18,6 +19,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
 abstract class RunnerCheck {
     /** The properties that a test could not check for this adapter. */
     final Set<String> gapsOfAdapter = new CopyOnWriteArraySet<>();
+
+    /** Why no test of this contract can pass with the adapter; empty unless the last test has shown such a reason. */
+    Optional<String> obstacle() {
+        return Optional.empty();
+    }
 
     /** The properties that this contract cannot check. */
     List<String> gapsOfContract() {

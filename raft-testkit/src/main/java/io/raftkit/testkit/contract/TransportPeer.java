@@ -10,6 +10,7 @@ import io.raftkit.spi.Envelope;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.Transport;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -27,6 +28,7 @@ final class TransportPeer implements AutoCloseable {
     private final Transport transport;
     private final DeliveryChecks deliveries;
     private final Set<NodeId> lost = ConcurrentHashMap.newKeySet();
+    private final Map<NodeId, ClusterId> found = new ConcurrentHashMap<>();
     private volatile boolean closed;
     private volatile Runnable duringDelivery = () -> {};
     private @Nullable EventLoop loop;
@@ -53,6 +55,11 @@ final class TransportPeer implements AutoCloseable {
                     public void disconnected(NodeId peer) {
                         deliveries.disconnected(TransportPeer.this, peer);
                         lost.add(peer);
+                    }
+
+                    @Override
+                    public void metAtItsAddress(NodeId peer, ClusterId cluster) {
+                        found.put(peer, cluster);
                     }
 
                     @Override
@@ -99,6 +106,11 @@ final class TransportPeer implements AutoCloseable {
     /** Whether the transport has reported that {@code peer} is disconnected. */
     boolean hasLost(NodeId peer) {
         return lost.contains(peer);
+    }
+
+    /** Whether the transport has reported this cluster at the address of {@code peer}. */
+    boolean hasFound(NodeId peer, ClusterId cluster) {
+        return cluster.equals(found.get(peer));
     }
 
     int maxPayloadBytes() {

@@ -241,6 +241,7 @@ final class CrashChannel extends FileChannel {
 
     @Override
     public MappedByteBuffer map(MapMode mapMode, long from, long size) {
+        files.refuseMapping();
         throw new UnsupportedOperationException(
                 "writes to mapped memory cannot be intercepted, so the file system could not lose them");
     }

@@ -50,9 +50,20 @@ public final class CrashFileSystem extends FileSystem {
     private final Device device;
     private final DirectoryInode rootNode;
 
+    private volatile boolean hasRefusedMapping;
+
     private CrashFileSystem(boolean isLikeWindows) {
         device = new Device(isLikeWindows);
         rootNode = new DirectoryInode(device);
+    }
+
+    /** Whether a program has tried to map a file into memory, which always fails here. */
+    public boolean hasRefusedMapping() {
+        return hasRefusedMapping;
+    }
+
+    void refuseMapping() {
+        hasRefusedMapping = true;
     }
 
     /** Creates an empty file system. */
