@@ -11,8 +11,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -189,6 +191,24 @@ class MapViewsTest {
             assertThat(new Object[] {map.keySet().iterator().next(), map.get(text)})
                     .as(sample.name())
                     .isEqualTo(new Object[] {text, text});
+        }
+    }
+
+    @Test
+    void removeAllLetsALargerSetDecideWhatIsEqual() {
+        Set<String> banned = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        banned.addAll(List.of("bob", "eve"));
+        for (Map<String, Long> map : List.<Map<String, Long>>of(
+                new TreeMap<>(),
+                state.map("sorted", Serializer.STRING, Serializer.LONG),
+                state.hashMap("hashed", Serializer.STRING, Serializer.LONG))) {
+            map.putAll(Map.of("alice", 1L, "Bob", 2L, "eve", 3L));
+
+            map.keySet().removeAll(banned);
+            assertThat(map).containsOnlyKeys("alice", "Bob");
+
+            map.keySet().removeAll(banned);
+            assertThat(map).containsOnlyKeys("alice");
         }
     }
 }
