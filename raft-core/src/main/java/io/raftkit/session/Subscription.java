@@ -1,5 +1,6 @@
 package io.raftkit.session;
 
+import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.NodeStoppedException;
 import io.raftkit.error.RaftException;
 import io.raftkit.model.Applied;
@@ -55,8 +56,16 @@ public final class Subscription extends RequestFuture<Void> {
             Supplier<CompletableFuture<Applied>> read,
             Consumer<Bytes> state,
             Consumer<Bytes> event) {
+        CompletableFuture<Void> removal = new CompletableFuture<>();
+        Runnable retrying = () -> {
+            if (dispatcher.link().isRemoved()) {
+                removal.complete(null);
+            }
+        };
         Subscription subscription =
-                new Subscription(dispatcher, new Subscriber(read, List.of(Bytes.EMPTY), state, event, () -> {}));
+                new Subscription(dispatcher, new Subscriber(read, List.of(Bytes.EMPTY), state, event, retrying));
+        var _ = removal.thenRun(() -> subscription.completeExceptionally(new InvalidRequestException(
+                "this node was removed from its cluster, and gets no more events: follow at a member")));
         subscription.read();
         // A closed link runs no retry. A read fails there at once, with the reason why the node or client has stopped.
         Runnable stop = () -> {
