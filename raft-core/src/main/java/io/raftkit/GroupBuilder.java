@@ -269,7 +269,8 @@ public final class GroupBuilder {
     /**
      * Starts the node of this group, and first creates its replica if the host has none.
      *
-     * @throws IllegalStateException if the group runs already, or a required setting is missing
+     * @throws IllegalStateException if the group runs already, a required setting is missing, or another host in a
+     *     server's list has a group of this name
      * @throws IllegalArgumentException if the host is not among the members, or a member is named twice
      * @throws io.raftkit.error.StorageException if the stores of the group are corrupt, or belong to another node
      */

@@ -41,6 +41,11 @@ final class HostSteps extends LocalHost {
     }
 
     @Override
+    public void checkNamesAmong(List<Endpoint> hosts) {
+        placement.names().among(hosts);
+    }
+
+    @Override
     public HostFacts facts() {
         List<ReplicaFacts> all = host.stored().stream().map(this::facts).toList();
         return new HostFacts(

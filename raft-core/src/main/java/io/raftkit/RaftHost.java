@@ -3,6 +3,7 @@ package io.raftkit;
 import io.raftkit.deployment.LocalHost;
 import io.raftkit.deployment.Step;
 import io.raftkit.host.ClientPorts;
+import io.raftkit.host.FirstMembers;
 import io.raftkit.host.GroupNames;
 import io.raftkit.host.GroupPlan;
 import io.raftkit.host.HostPorts;
@@ -21,6 +22,7 @@ import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftKitVersion;
 import io.raftkit.model.Risk;
+import io.raftkit.phrases.Causes;
 import io.raftkit.phrases.Log;
 import io.raftkit.runtime.Entrance;
 import io.raftkit.spi.RiskSource;
@@ -125,6 +127,7 @@ public final class RaftHost implements AutoCloseable {
             } catch (RuntimeException alsoFailed) {
                 e.addSuppressed(alsoFailed);
             }
+            Causes.blameInterrupt(settings, e);
             throw e;
         }
         return this;
@@ -164,6 +167,10 @@ public final class RaftHost implements AutoCloseable {
     }
 
     RaftNode start(GroupPlan plan) {
+        FirstMembers first = plan.members();
+        if (first != null && !replicas.isStored(plan.group())) {
+            placement.names().requireFree(plan.group(), first);
+        }
         return nodeOf(replicas.start(plan));
     }
 

@@ -37,4 +37,7 @@ public abstract class LocalHost {
      * so that concurrent creations share syncs.
      */
     public abstract CompletableFuture<Void> run(Step step);
+
+    /** Sets the other hosts of the server, which are asked whether they have a group before this one creates it. */
+    public abstract void checkNamesAmong(List<Endpoint> hosts);
 }

@@ -5,6 +5,7 @@ import io.raftkit.RaftNode;
 import io.raftkit.error.NodeStoppedException;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.Risk;
+import io.raftkit.phrases.Causes;
 import io.raftkit.phrases.Log;
 import io.raftkit.recovery.Stores;
 import io.raftkit.rehearsal.Rehearsal;
@@ -131,6 +132,7 @@ public final class RaftServer implements AutoCloseable {
             });
         } catch (RuntimeException | Error e) {
             closeAfter(e);
+            Causes.blameInterrupt(served.name(), e);
             throw e;
         }
     }

@@ -12,6 +12,7 @@ import io.raftkit.RaftNode;
 import io.raftkit.client.ClientPort;
 import io.raftkit.client.ClientPortOptions;
 import io.raftkit.client.admin.HostOperations;
+import io.raftkit.deployment.LocalHost;
 import io.raftkit.error.StorageException;
 import io.raftkit.memory.MemorySharedLog;
 import io.raftkit.metrics.HostMetrics;
@@ -128,6 +129,7 @@ final class ServedHost implements Served {
                 .config(config)
                 .groups(this::setUp)
                 .start();
+        LocalHost.of(host).checkNamesAmong(plan.others());
         HostView view = new HostView(host, plan.others(), System::nanoTime);
         HostHealth health = new HostHealth(view, config.electionTimeout());
         Path uploads = directory == null ? null : directory.uploads();

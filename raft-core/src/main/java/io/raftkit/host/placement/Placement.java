@@ -46,6 +46,7 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
     private final BooleanSupplier isDiskFull;
     private final IncomingMoves incomingMoves;
     private final LeaderBalance balance;
+    private final NameCheck names;
 
     /** The futures that were returned to the application and are not complete yet. {@link #close} fails them. */
     private final Map<Long, CompletableFuture<Void>> pending = new ConcurrentHashMap<>();
@@ -71,6 +72,7 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
         EventLoop loop = replicas.shared().ownLoops().open(settings.id() + "-placement");
         this.context = new PlacementContext(settings, replicas, loop, settings.newRandom(), this);
         this.isDiskFull = isDiskFull;
+        this.names = new NameCheck(context);
         this.placementFiles = new PlacementFiles(context, directory == null ? null : directory.root());
         this.orphanCleaner = new OrphanReplicaCleaner(context);
         this.moves = new Moves(context, orphanCleaner);
@@ -120,6 +122,8 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
         switch (note) {
             case PlacementMessage.Order order -> moves.received(from, order);
             case PlacementMessage.Question question -> orphanCleaner.received(from, question, moves::adds);
+            case PlacementMessage.Lookup lookup -> names.received(from, lookup);
+            case PlacementMessage.Found found -> names.received(from, found);
             case PlacementMessage.Report report -> {
                 moves.received(from, report);
                 orphanCleaner.received(report);
@@ -147,6 +151,10 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
 
     private String undrainAdvice() {
         return "to use it again, run 'raftkit host undrain " + context.id() + "', or call undrain()";
+    }
+
+    public NameCheck names() {
+        return names;
     }
 
     public boolean isDrained() {
