@@ -87,7 +87,9 @@ class InitIT {
     }
 
     @Test
-    void aDirectoryCanBeInitializedBeforeItsFirstStart() {
+    void aDirectoryCanBeInitializedBeforeItsFirstStart() throws IOException {
+        assertThat(Tool.run("init", "--data", directory.resolve("n2")).output()).contains("does not exist");
+        Files.createDirectory(directory.resolve("n2"));
         assertThat(succeeds("init", "--data", directory.resolve("n2"))).contains("the new directory");
         assertThat(succeeds("init", "--data", directory.resolve("n2"))).contains("nothing was changed");
 
@@ -115,5 +117,18 @@ class InitIT {
         assertThat(Tool.run("init", "--data", file).output()).contains("is a file");
         assertThat(Tool.run("init", "--data", directory, "--server", port).exitCode())
                 .isEqualTo(2);
+    }
+
+    @Test
+    void hostsNeedNoInit() {
+        String port = "127.0.0.1:" + LoopbackPorts.next();
+        servers.add(RaftServer.builder()
+                .id("n1")
+                .inMemory()
+                .clients(port)
+                .groups(group -> group.stateMachine(new Text()))
+                .start());
+
+        assertThat(Tool.run("init", "--client", port).output()).contains("needs no init");
     }
 }

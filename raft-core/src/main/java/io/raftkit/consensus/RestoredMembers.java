@@ -32,9 +32,9 @@ public final class RestoredMembers {
 
     private RestoredMembers() {}
 
-    /** The placeholder configuration of a restored backup: these members, without a cluster id. */
-    public static Configuration of(Snapshot backup, List<Endpoint> members) {
-        Incarnation fingerprint = fingerprint(backup);
+    /** The placeholder configuration of a restored backup: these members, without a cluster id. A copy has no parent. */
+    public static Configuration of(Snapshot backup, List<Endpoint> members, boolean isCopy) {
+        Incarnation fingerprint = fingerprint(backup, isCopy);
         Configuration former = backup.metadata().configuration();
         List<Member> waiting = members.stream()
                 .map(member -> new Member(member.id(), member.address(), fingerprint))
@@ -53,9 +53,20 @@ public final class RestoredMembers {
         if (!areIn(stored)) {
             return Configuration.bootstrap(members);
         }
-        long ofMembers = ClusterId.of(members).value().getMostSignificantBits();
-        ClusterId cluster = new ClusterId(new UUID((ofMembers & ~VERSION_BITS) | VERSION, fingerprint(stored)));
+        ClusterId cluster = new ClusterId(new UUID(highBits(members), fingerprint(stored)));
         return new Configuration(cluster, members, List.of(), stored.leaseMillis(), stored.levels());
+    }
+
+    /**
+     * Whether the members of this first configuration skip indexes directly after it. In the clusters that releases up
+     * to 0.10.0 have begun, they do not, and the hash of the members is not inverted.
+     */
+    public static boolean skipIndexes(Configuration first) {
+        return first.clusterId().value().getMostSignificantBits() == highBits(first.members());
+    }
+
+    private static long highBits(List<Member> members) {
+        return (~ClusterId.of(members).value().getMostSignificantBits() & ~VERSION_BITS) | VERSION;
     }
 
     /** Whether a cluster begins from the same backup as a server with this configuration, or both from none. */
@@ -66,10 +77,10 @@ public final class RestoredMembers {
                 : !isRestored;
     }
 
-    private static Incarnation fingerprint(Snapshot backup) {
+    private static Incarnation fingerprint(Snapshot backup, boolean isCopy) {
         UUID content = hash(backup.encode());
         Bytes former = Bytes.utf8(backup.metadata().configuration().clusterId().toString());
-        long parent = Math.max(1, hash(former).getLeastSignificantBits() & PARENT_BITS);
+        long parent = isCopy ? 0 : Math.max(1, hash(former).getLeastSignificantBits() & PARENT_BITS);
         long low = (content.getLeastSignificantBits() & ~PARENT_BITS) | parent;
         return new Incarnation(new UUID(content.getMostSignificantBits(), low));
     }

@@ -53,9 +53,8 @@ public record InitFile(Path directory) {
         return Files.exists(path());
     }
 
-    /** Creates the file, and the directory if it is missing. */
+    /** Creates the file in the existing directory. */
     public void create() throws IOException {
-        DurableFiles.createDirectories(directory);
         DurableFiles.write(path(), Bytes.EMPTY);
     }
 

@@ -49,6 +49,11 @@ public final class Lineage {
         return id(backup.metadata().configuration().clusterId(), RESTORED, hash(backup.encode()), random);
     }
 
+    /** The id with the same version and without ancestry, so that a copy supersedes no cluster and has no sibling. */
+    public static ClusterId ofCopy(ClusterId cluster, long random) {
+        return new ClusterId(new UUID(cluster.value().getMostSignificantBits(), (random & ~VARIANT) | Long.MIN_VALUE));
+    }
+
     private static ClusterId id(ClusterId parent, long versionAndVoters, long backup, long random) {
         return new ClusterId(new UUID(
                 (hash(parent) << PARENT_SHIFT) | (random & HIGH_RANDOM) | versionAndVoters,

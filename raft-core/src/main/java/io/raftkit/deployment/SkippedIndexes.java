@@ -29,6 +29,12 @@ public final class SkippedIndexes {
         return index % UNIT;
     }
 
+    /** The entries after {@code from} up to {@code to}, without gaps. Across a gap, it wraps like {@link #counter}. */
+    public static long entries(long from, long to) {
+        long difference = to - from;
+        return difference < MIN_UNITS * UNIT ? difference : Math.max(1, counter(difference));
+    }
+
     /**
      * The difference {@code to - from} without the gaps between an index of a cluster and one of its successor. Across
      * a gap, it is right only up to 500 million entries.

@@ -136,11 +136,20 @@ public final class Rewind implements AutoCloseable {
      * @return the configuration of the new cluster
      */
     public Configuration beginNewCluster(long formerTerm, long formerTimestamp) {
+        return begin(formerTerm, formerTimestamp, false);
+    }
+
+    /** Like {@link #beginNewCluster}, for a drill: see {@link Survivor#beginCopy}. */
+    public Configuration beginCopy(long formerTerm, long formerTimestamp) {
+        return begin(formerTerm, formerTimestamp, true);
+    }
+
+    private Configuration begin(long formerTerm, long formerTimestamp, boolean isCopy) {
         if (configuration == null) {
             throw new IllegalStateException("a new cluster needs a snapshot, a state or the first entry of a log");
         }
-        Configuration alone =
-                Survivor.alone(new Member(self.id(), self.address(), incarnation), configuration, new SecureRandom());
+        Configuration alone = Survivor.alone(
+                new Member(self.id(), self.address(), incarnation), configuration, new SecureRandom(), isCopy);
         LogId id = new LogId(Math.max(formerTerm, last.term()) + 1, last.index() + 1);
         append(LogEntry.of(id, EntryType.CONFIGURATION, Math.max(formerTimestamp, timestamp) + 1, alone.encode()));
         flush();

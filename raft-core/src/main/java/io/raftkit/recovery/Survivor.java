@@ -7,6 +7,7 @@ import io.raftkit.consensus.RecoveredState;
 import io.raftkit.deployment.Lineage;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.ClockReading;
+import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.EntryType;
 import io.raftkit.model.GroupId;
@@ -41,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * The stores of a stopped member whose cluster has lost the majority of its voters permanently.
  *
  * <p>{@link #beginNewCluster} appends a configuration to its log in which this server is the only member of a new
- * cluster. The next start applies the whole log, and replaces it by a snapshot beyond the indexes of the former
+ * cluster. The next start applies the whole log, and saves the state beyond the indexes of the former
  * cluster. All other servers join with empty stores. Members of the former cluster that come back are refused, because
  * the new cluster has another id.
  *
@@ -161,14 +162,26 @@ public final class Survivor implements AutoCloseable {
 
     /** Like {@link #beginNewCluster(String)}, with another source for the random part of the id, as in a simulation. */
     public Configuration beginNewCluster(String address, RandomGenerator random) {
+        return begin(address, random, false);
+    }
+
+    /**
+     * Like {@link #beginNewCluster(String)}, on a copy of the stores for a drill. The new cluster does not take the place
+     * of the former one, so neither stops serving if they meet.
+     */
+    public Configuration beginCopy(String address) {
+        return begin(address, new SecureRandom(), true);
+    }
+
+    private Configuration begin(String address, RandomGenerator random, boolean isCopy) {
         start.requireSource(false);
         if (evidence.last().equals(LogId.ZERO)) {
             throw new StorageException(evidence.node() + " has no data from which a cluster could be recovered");
         }
         long term = evidence.term() + 1;
         LogId id = new LogId(term, evidence.last().index() + 1);
-        Configuration alone =
-                alone(new Member(evidence.node(), address, evidence.incarnation()), evidence.configuration(), random);
+        Configuration alone = alone(
+                new Member(evidence.node(), address, evidence.incarnation()), evidence.configuration(), random, isCopy);
         unfinished.forEach(this::finish);
         // It must begin a term: that distinguishes a recovery from a change of members, see
         // RecoveredLog.recoveryIndex().
@@ -181,9 +194,10 @@ public final class Survivor implements AutoCloseable {
      * The configuration of a new one-member cluster. It keeps the former cluster's lease duration, feature level and
      * application version.
      */
-    static Configuration alone(Member self, Configuration former, RandomGenerator random) {
+    static Configuration alone(Member self, Configuration former, RandomGenerator random, boolean isCopy) {
+        ClusterId successor = Lineage.recovered(former, random.nextLong());
         return new Configuration(
-                Lineage.recovered(former, random.nextLong()),
+                isCopy ? Lineage.ofCopy(successor, random.nextLong()) : successor,
                 List.of(self),
                 List.of(),
                 former.leaseMillis(),

@@ -9,6 +9,7 @@ import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
 import io.raftkit.runtime.apply.Applier;
 import io.raftkit.runtime.apply.CleanStop;
+import io.raftkit.runtime.apply.IndexGap;
 import io.raftkit.runtime.apply.SnapshotRequests;
 import io.raftkit.runtime.checksum.InitialStateDigest;
 import io.raftkit.runtime.divergence.ReplicaComparison;
@@ -67,6 +68,8 @@ interface NodeComponent extends StartedNode {
     Applier applier();
 
     SnapshotRequests snapshotRequests();
+
+    IndexGap indexGap();
 
     NodeLog nodeLog();
 

@@ -3,6 +3,7 @@ package io.raftkit.runtime;
 import io.raftkit.consensus.RaftCore;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.runtime.apply.IndexGap;
 import io.raftkit.runtime.health.ServiceProbe;
 import io.raftkit.runtime.node.EventReporter;
 import io.raftkit.runtime.node.NodeScope;
@@ -35,6 +36,7 @@ final class Transitions {
     private final LeaderTimers timers;
     private final VersionCheck versionCheck;
 
+    private final IndexGap indexGap;
     private NodeStatus lastChange;
 
     @Inject
@@ -51,7 +53,8 @@ final class Transitions {
             SessionExpiry sessionExpiry,
             EventReporter reporter,
             LeaderTimers timers,
-            VersionCheck versionCheck) {
+            VersionCheck versionCheck,
+            IndexGap indexGap) {
         this.core = core;
         this.status = status;
         this.peers = peers;
@@ -65,6 +68,7 @@ final class Transitions {
         this.reporter = reporter;
         this.timers = timers;
         this.versionCheck = versionCheck;
+        this.indexGap = indexGap;
         this.lastChange = status.ofLastTurn();
     }
 
@@ -96,6 +100,7 @@ final class Transitions {
         peers.reconfigured(configuration);
         reporter.reconfigured(configuration, core.knowsItsRemoval());
         versionCheck.check(configuration);
+        indexGap.crossIfAwaited();
     }
 
     /** The status when role, term or leader last changed. */

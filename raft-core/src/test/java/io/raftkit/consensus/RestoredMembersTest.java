@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class RestoredMembersTest {
     @Test
     void aRestoredMemberAnswersAHeartbeatOnceItsFirstEntryIsDurable() {
-        Configuration restored = RestoredMembers.of(Given.snapshot("3@1", 3), Given.endpoints(3));
+        Configuration restored = RestoredMembers.of(Given.snapshot("3@1", 3), Given.endpoints(3), false);
         ClusterId cluster =
                 RestoredMembers.first(restored, configuration(3).members()).clusterId();
         TestCore server = TestCore.of(3)

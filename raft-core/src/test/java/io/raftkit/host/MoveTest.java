@@ -312,7 +312,7 @@ class MoveTest {
         } else {
             assertThatThrownBy(repeated::join)
                     .hasCauseInstanceOf(OutcomeUnknownException.class)
-                    .hasMessageContaining("n3 has applied");
+                    .hasMessageContaining("n3 lacks");
         }
         assertThat(configuration().isVoter(target)).isEqualTo(gains);
     }

@@ -118,7 +118,7 @@ class RecoveredIndexesTest {
         });
         cluster.pass(Duration.ofSeconds(10));
         assertThat(node.status().isLeader()).isFalse();
-        cluster.await(() -> node.health().toString().contains("it needs room for two snapshots"));
+        cluster.await(() -> node.health().toString().contains("it needs room to save its state"));
 
         isFull.set(false);
         assertCursorIsRefused(node, cursor);
@@ -185,5 +185,21 @@ class RecoveredIndexesTest {
         assertThat(hosts.read("n3", "g")).isEqualTo("abcdefg");
         assertThatThrownBy(() -> hosts.result(hosts.node("n3", "g").events(cursor)))
                 .hasCauseInstanceOf(EventsDroppedException.class);
+    }
+
+    @Test
+    void aRecoveredCopyDoesNotStopTheMajority() {
+        write("a");
+        cluster.pass(VirtualCluster.ELECTION_TIMEOUT);
+        cluster.stop("n3");
+        try (Survivor survivor = cluster.survivor("n3")) {
+            survivor.beginCopy("memory:n3");
+        }
+        RaftNode copy = start(new Text());
+
+        cluster.pass(Duration.ofSeconds(30));
+
+        assertThat(List.of(cluster.node("n1"), cluster.node("n2"), copy))
+                .allMatch(node -> cluster.text(node.query(Bytes.EMPTY)).equals("a"));
     }
 }

@@ -57,6 +57,9 @@ final class FirstServer {
             description = "The server's setting 'group'. Default: as in the backup.")
     private @Nullable GroupId group;
 
+    @Option(names = "--copy", description = "For a drill: the new cluster never stops the live one.")
+    private boolean isCopy;
+
     @Mixin
     private SnapshotWork work = new SnapshotWork();
 
@@ -114,7 +117,8 @@ final class FirstServer {
 
     private Restore among(GroupId name, List<Endpoint> all) {
         try {
-            return Restore.among(name, Objects.requireNonNull(id), all);
+            Restore restore = Restore.among(name, Objects.requireNonNull(id), all);
+            return isCopy ? restore.asCopy() : restore;
         } catch (IllegalArgumentException e) {
             throw new BadInputException("--members: " + e.getMessage(), e);
         }

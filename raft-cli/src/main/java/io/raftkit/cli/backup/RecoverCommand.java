@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -48,6 +49,7 @@ import tools.jackson.databind.node.ObjectNode;
             "Examples:",
             "  raftkit recover --data data/1                 show the data, change nothing",
             "  raftkit recover --data data/1 --data data/3 --yes",
+            "  raftkit recover --data drill/3 --copy --addr :6013 --yes",
             "  raftkit recover --data hosts/1 --group orders-7 --yes",
             "  raftkit recover --data data/1 --until 1041 --into new/1 --yes",
             "",
@@ -84,6 +86,9 @@ public final class RecoverCommand implements Callable<Integer> {
 
     @ArgGroup(exclusive = false)
     private @Nullable RecoverUntil until;
+
+    @Mixin
+    private FormerCluster former = new FormerCluster();
 
     @Option(names = "--yes", description = "Recover. Without this option, nothing is changed.")
     private boolean isConfirmed;
@@ -132,7 +137,11 @@ public final class RecoverCommand implements Callable<Integer> {
             throw new BadInputException("--until reads one directory: name that of the last leader with --data");
         }
         Path state = states.isEmpty() ? null : states.get(0);
-        options.run(new RecoverUntil.Source(directories.get(0), group, state, address), isConfirmed, this::print, json);
+        options.run(
+                new RecoverUntil.Source(directories.get(0), group, state, address, former),
+                isConfirmed,
+                this::print,
+                json);
         return 0;
     }
 
@@ -185,6 +194,9 @@ public final class RecoverCommand implements Callable<Integer> {
                             + " as far as it can be read");
         }
         Evidence evidence = best.evidence();
+        if (isConfirmed) {
+            former.requireGone(evidence.configuration(), evidence.node());
+        }
         String listening = address(evidence);
         String missing = "Writes that were acknowledged after entry " + evidence.last() + " may be missing.";
         print("Node " + evidence.node() + " can become the only member of a new cluster. " + missing);
@@ -203,7 +215,9 @@ public final class RecoverCommand implements Callable<Integer> {
                 record,
                 time + " recover node " + evidence.node() + (isOfHosts ? " in group " + group : "") + ". " + missing);
         write(record, findings.toArray(String[]::new));
-        Configuration alone = best.survivor().beginNewCluster(listening);
+        Configuration alone = former.isCopy()
+                ? best.survivor().beginCopy(listening)
+                : best.survivor().beginNewCluster(listening);
         String done = "Node " + evidence.node() + " is the only member of the new cluster " + alone.clusterId() + ".";
         json.put("recovered", true).put("cluster", alone.clusterId().toString());
         print(done);
@@ -212,6 +226,10 @@ public final class RecoverCommand implements Callable<Integer> {
             String moved = "The data of node " + other.evidence().node() + " is now in " + setAside(other) + ".";
             print(moved);
             write(record, moved);
+        }
+        if (former.isCopy()) {
+            print("Start node " + evidence.node() + " on this copy. It stops no server of the former cluster.");
+            return 0;
         }
         if (isOfHosts) {
             print("Start the hosts as usual, and add members with 'raftkit group join " + group + " HOST'. If a host"

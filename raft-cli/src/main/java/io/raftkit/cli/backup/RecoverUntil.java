@@ -63,9 +63,11 @@ final class RecoverUntil {
             Path data,
             @Nullable GroupId group,
             @Nullable Path state,
-            @Nullable String address) {}
+            @Nullable String address,
+            FormerCluster former) {}
 
-    private record Plan(StoredEntries entries, RewindPoint cut, History.@Nullable Start start, Endpoint self) {}
+    private record Plan(
+            StoredEntries entries, RewindPoint cut, History.@Nullable Start start, Endpoint self, boolean isCopy) {}
 
     /** Prints which entries are kept and which are discarded. If confirmed, writes the new cluster. */
     void run(Source source, boolean isConfirmed, Consumer<String> out, ObjectNode json) throws IOException {
@@ -83,6 +85,14 @@ final class RecoverUntil {
                 out.accept("Nothing was changed. To write the new cluster, add " + (target == null ? "--into DIR " : "")
                         + "--yes.");
                 return;
+            }
+            if (!StoppedReplica.isHost(source.data())) { // a group is replaced by a restore, while its hosts run
+                plan.cut()
+                        .configuration()
+                        .or(() -> Optional.ofNullable(plan.start())
+                                .map(from -> from.position().configuration()))
+                        .ifPresent(members ->
+                                source.former().requireGone(members, plan.self().id()));
             }
             ClusterId cluster = write(plan, source.data(), target).clusterId();
             json.put("recovered", true).put("cluster", cluster.toString());
@@ -145,7 +155,12 @@ final class RecoverUntil {
                         .map(Member::address))
                 .orElseThrow(
                         () -> new BadInputException("node " + node + " is not a member: name its address with --addr"));
-        return new Plan(history.entries(), cut, start.orElse(null), new Endpoint(node, FirstServer.reachable(address)));
+        return new Plan(
+                history.entries(),
+                cut,
+                start.orElse(null),
+                new Endpoint(node, FirstServer.reachable(address)),
+                source.former().isCopy());
     }
 
     private static Configuration write(Plan plan, Path source, Path target) throws IOException {
@@ -202,8 +217,9 @@ final class RecoverUntil {
                     rewind.append(entry);
                 }
             });
-            return rewind.beginNewCluster(
-                    former.shape().hardState().term(), plan.cut().lastTimestamp());
+            long term = former.shape().hardState().term();
+            long time = plan.cut().lastTimestamp();
+            return plan.isCopy() ? rewind.beginCopy(term, time) : rewind.beginNewCluster(term, time);
         }
     }
 }

@@ -2,6 +2,7 @@ package io.raftkit.cli.cluster;
 
 import io.raftkit.client.RaftClient;
 import io.raftkit.damage.InitFile;
+import io.raftkit.error.RaftException;
 import io.raftkit.runtime.startup.LogBinding;
 import io.raftkit.storage.mapdb.LogInspection;
 import io.raftkit.storage.mapdb.LogReport;
@@ -22,7 +23,7 @@ import picocli.CommandLine.Spec;
         name = "init",
         description = {
             "Lets a new cluster begin. Run it once, for any one member. A second run changes nothing.",
-            "A cluster on durable stores with members on other machines waits for this, because members whose disks"
+            "A cluster on durable stores with an address outside loopback waits for this, because members whose disks"
                     + " are not mounted look like new ones. So never run it at every start."
         },
         footer = {
@@ -33,6 +34,9 @@ import picocli.CommandLine.Spec;
         })
 public final class InitCommand implements Callable<Integer> {
     private static final String BEGINS = "the cluster begins once all its members run and are connected";
+
+    private static final String OF_HOST =
+            " belongs to a host of groups, which needs no init: create its groups with 'raftkit group create'";
 
     @Mixin
     private ServerOptions servers = new ServerOptions();
@@ -67,19 +71,32 @@ public final class InitCommand implements Callable<Integer> {
         }
         try (RaftClient client = servers.client()) {
             return ClientAccess.get(client.administration().init());
+        } catch (IOException | RaftException e) {
+            if (areHosts()) {
+                throw new IOException("this port" + OF_HOST, e);
+            }
+            throw e;
+        }
+    }
+
+    private boolean areHosts() {
+        try (HostsAccess hosts = servers.hosts()) {
+            return hosts.standaloneNodes().isEmpty();
+        } catch (IOException | RaftException e) {
+            return false; // no server answers, which the first failure says
         }
     }
 
     private static String initIn(Path directory) throws IOException {
-        if (Files.exists(directory) && !Files.isDirectory(directory)) {
-            throw new IOException(directory + " is a file: name the data directory of a member with --data");
+        if (!Files.isDirectory(directory)) {
+            throw new IOException(directory + (Files.exists(directory) ? " is a file" : " does not exist")
+                    + ": name the data directory of a member with --data. A member creates it at its first start");
         }
         boolean isLog = Files.exists(directory.resolve("identity"));
         Path log = isLog ? directory : directory.resolve("log");
         boolean hasLog = Files.exists(log.resolve("identity"));
         if (hasLog && LogInspection.isShared(log)) {
-            throw new IOException(directory + " belongs to a host of groups, which needs no init: create its groups"
-                    + " with 'raftkit group create'");
+            throw new IOException(directory + OF_HOST);
         }
         if (hasLog && hasBegun(LogInspection.of(log))) {
             return "nothing was changed: the member in " + directory + " belongs to a cluster already";

@@ -90,6 +90,11 @@ final class LogOptions {
 
     /** The directory of the log. */
     Path log() throws IOException {
+        return logIn(data);
+    }
+
+    /** The directory of the log that the value of {@code --data} names. */
+    static Path logIn(Path data) throws IOException {
         ServerDirectory.refuseCustomStores(data);
         Path ofServer = data.resolve("log");
         return Files.isDirectory(ofServer) ? ofServer : data;

@@ -7,9 +7,9 @@ import picocli.CommandLine.Command;
         name = "storage",
         description = {
             "Inspects the log of a server, or a copy of it.",
-            "The server may run: the commands take no lock, and change no file."
+            "The server may run: the commands take no lock, and only accept-loss changes a file."
         },
-        subcommands = {VerifyCommand.class, DumpCommand.class, StatsCommand.class},
+        subcommands = {VerifyCommand.class, DumpCommand.class, StatsCommand.class, AcceptLossCommand.class},
         footerHeading = "%nExamples:%n",
         footer = {
             "  raftkit storage verify --data data/1",

@@ -17,6 +17,7 @@ import io.raftkit.runtime.session.ReplicatedState;
 import io.raftkit.runtime.state.ApplicationState;
 import jakarta.inject.Inject;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The position of the state in the log. It advances by applying the next entry, or jumps to the end of a restored
@@ -44,6 +45,9 @@ final class ApplyCursor {
 
     /** Whether this cursor has called {@link ApplicationState#markUsed}, as it does before its first command. */
     private boolean isMachineUsed;
+
+    /** The other end of an {@link IndexGap} that follows the last applied entry; otherwise null. */
+    private @Nullable LogId beyondGap;
 
     @Inject
     ApplyCursor(
@@ -136,6 +140,16 @@ final class ApplyCursor {
         lastTimestamp = snapshot.metadata().timestamp();
         lastApplied = snapshot.index();
         restOfBatch = List.of();
+        beyondGap = null;
+    }
+
+    /** Lets each commit and snapshot of the present state name the other end of a gap, until {@link #skipTo}. */
+    void reachGap(LogId end) {
+        beyondGap = end;
+    }
+
+    boolean isAtGap() {
+        return beyondGap != null;
     }
 
     SnapshotMetadata metadata() {
@@ -144,6 +158,7 @@ final class ApplyCursor {
             throw new IllegalStateException(
                     settings + " has applied entries up to " + lastApplied + ", but none of them was a configuration");
         }
-        return new SnapshotMetadata(new LogId(lastTerm, lastApplied), configurationIndex, configuration, lastTimestamp);
+        LogId last = beyondGap == null ? new LogId(lastTerm, lastApplied) : beyondGap;
+        return new SnapshotMetadata(last, configurationIndex, configuration, lastTimestamp);
     }
 }

@@ -144,7 +144,8 @@ public final class StateReplacer {
         if (restorer.isSkipped(snapshot)) {
             return;
         }
-        if (cursor.lastApplied() == 0 && restorer.resumes(snapshot)) {
+        boolean isCommitted = cursor.isAtGap() && committer.committedIndex() == snapshot.index();
+        if (isCommitted || (cursor.lastApplied() == 0 && restorer.resumes(snapshot))) {
             continueAfter(snapshot, snapshot.index(), resume);
         } else if (!restorer.isOwn(snapshot) || !tryRestoreCheckpoint(snapshot, resume)) {
             replaceState(snapshot, !restorer.isOwn(snapshot), resume);

@@ -2,6 +2,7 @@ package io.raftkit.runtime.health;
 
 import io.raftkit.consensus.HostHeartbeats;
 import io.raftkit.consensus.RaftCore;
+import io.raftkit.deployment.SkippedIndexes;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.NodeGauges;
 import io.raftkit.model.NodeGauges.Follower;
@@ -153,7 +154,7 @@ public final class Gauges {
         return new Follower(
                 follower.id(),
                 follower.matchIndex(),
-                lastIndex - follower.matchIndex(),
+                SkippedIndexes.entries(follower.matchIndex(), lastIndex),
                 last.bytes() - match.bytes(),
                 follower.matchIndex() == lastIndex ? Duration.ZERO : Duration.ofNanos(now - match.at()),
                 Duration.ofNanos(follower.silentNanos()));

@@ -1,6 +1,7 @@
 package io.raftkit.runtime.membership;
 
 import io.raftkit.consensus.Message;
+import io.raftkit.consensus.RaftCore;
 import io.raftkit.consensus.RestoredMembers;
 import io.raftkit.damage.InitFile;
 import io.raftkit.error.InvalidRequestException;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A newcomer writes the first entry when all other members have proposed the same cluster. While the gate is closed,
  * it removes those proposals from the messages that this node receives. The node still sends its own proposal. So the
  * one member whose gate is open writes the first entry, and the others copy it like members that have missed the
- * beginning.
+ * beginning. A node that lists only itself gets no proposals, so its core is told to wait.
  */
 @NodeScope
 public final class InitGate {
@@ -50,6 +51,8 @@ public final class InitGate {
     private final Availability availability;
     private final Lifecycle lifecycle;
     private final EventLoop disk;
+    private final EventLoop raft;
+    private final RaftCore core;
     private final @Nullable InitFile file;
     private final boolean wasEmpty;
 
@@ -66,7 +69,10 @@ public final class InitGate {
             Peers peers,
             Availability availability,
             Lifecycle lifecycle,
-            NodeLoops loops) {
+            NodeLoops loops,
+            RaftCore core) {
+        this.core = core;
+        this.raft = loops.raft();
         this.settings = settings;
         this.peers = peers;
         this.availability = availability;
@@ -82,12 +88,16 @@ public final class InitGate {
         return settings.bootstrap() == Bootstrap.AFTER_INIT
                 && settings.joinAs() == null
                 && !settings.limits().isShared()
-                && !settings.others().isEmpty()
                 && !settings.members().stream().map(Endpoint::address).allMatch(InitGate::isOnThisMachine);
     }
 
     private static boolean isOnThisMachine(String address) {
         return ON_THIS_MACHINE.matcher(address).matches();
+    }
+
+    /** Call it before the core's first step. */
+    public void holdCore() {
+        core.awaitInit(isClosed && settings.others().isEmpty());
     }
 
     /** Reports the wait, and watches the {@link InitFile}. Called once the node has connected to its members. */
@@ -154,6 +164,7 @@ public final class InitGate {
             return false;
         }
         isClosed = false;
+        raft.execute(lifecycle.guard(() -> core.awaitInit(false)));
         availability.awaitsInit(null);
         LOG.info("{} is initialized: the cluster begins once all of {} are connected", settings, settings.members());
         return true;

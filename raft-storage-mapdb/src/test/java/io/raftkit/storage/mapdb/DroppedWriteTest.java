@@ -11,7 +11,9 @@ import io.raftkit.spi.LogStore;
 import io.raftkit.spi.LogWrite;
 import io.raftkit.spi.SharedLog;
 import io.raftkit.storage.mapdb.segment.SegmentKind;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Recovery tells a corrupt last write from a torn one, and reports it until the node has repaired its log. */
 class DroppedWriteTest {
@@ -38,6 +41,7 @@ class DroppedWriteTest {
     private final VirtualLoop loop = new VirtualLoop();
     private final Map<GroupId, Runnable> reports = new HashMap<>();
     private boolean isShared;
+    private boolean isAccepted;
     private Runnable close = () -> {};
     private long lastIndex;
 
@@ -87,6 +91,54 @@ class DroppedWriteTest {
         repair(GroupId.DEFAULT);
         assertThat(reports).isEmpty();
         assertThat(directory.resolve("dropped-write")).doesNotExist();
+    }
+
+    @Test
+    void theBytesAreKeptAndDeletingTheFileAcceptsTheLoss() throws IOException {
+        writeLast(false, SegmentKind.ZEROED);
+        flip(payloadAt);
+        open();
+        loop.pass(Duration.ofHours(1));
+        assertThat(isAccepted).isFalse();
+
+        Files.delete(directory.resolve("dropped-write"));
+        loop.pass(Duration.ofSeconds(1));
+
+        assertThat(isAccepted).isTrue();
+        assertThat(Harness.files(directory))
+                .filteredOn(file -> file.getFileName().toString().startsWith("corrupt-"))
+                .singleElement()
+                .satisfies(copy -> assertThat(Harness.bytes(copy).toUtf8()).contains("n".repeat(PAYLOAD - 1)));
+    }
+
+    /** Each write of a random length loses a random set of its sectors. {@code -Draftkit.count=N} makes N of them. */
+    @ParameterizedTest
+    @EnumSource(
+            value = SegmentKind.class,
+            names = {"ZEROED", "REUSED"})
+    void aPowerFailureIsNotTakenForCorruption(SegmentKind kind) {
+        SplittableRandom random = new SplittableRandom(1);
+        writeLast(false, kind);
+        for (int i = 0; i < Integer.getInteger("raftkit.count", 50); i++) {
+            overwrite(0, before.toByteArray());
+            LogStore log = open();
+            byte[] old = Harness.bytes(segment).toByteArray();
+            String text = "x".repeat(1 + random.nextInt(PAYLOAD));
+            var durable = log.write(LogWrite.append(List.of(Harness.entry(1, lastIndex + 1, text))));
+            loop.pass(Duration.ofMillis(1));
+            Harness.done(durable);
+            byte[] torn = Harness.bytes(segment).toByteArray();
+            for (int at = 0; at < old.length; at += SECTOR) {
+                if (random.nextInt(3) == 0) {
+                    System.arraycopy(old, at, torn, at, SECTOR);
+                }
+            }
+            overwrite(0, torn);
+
+            open();
+
+            assertThat(reports).as("power failure %d", i).isEmpty();
+        }
     }
 
     private void repair(GroupId group) {
@@ -160,6 +212,11 @@ class DroppedWriteTest {
             @Override
             public void droppedCorruptWrite(Runnable repaired) {
                 reports.put(group, repaired);
+            }
+
+            @Override
+            public void lossAccepted() {
+                isAccepted = true;
             }
         });
     }

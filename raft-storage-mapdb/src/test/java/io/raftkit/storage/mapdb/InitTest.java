@@ -153,6 +153,7 @@ class InitTest {
             startAll();
             file.create();
         } else {
+            Files.createDirectories(file.directory());
             file.create();
             startAll();
         }
@@ -206,9 +207,9 @@ class InitTest {
     }
 
     @Test
-    void logsInMemoryAndSingleNodesNeedNoInit() {
+    void logsInMemoryAndSingleNodesOnLoopbackNeedNoInit() {
         startAll(node -> node.log(new MemoryLogStore()));
-        start("n4", node -> node.members("n4=n4:7000"));
+        start("n4", node -> node.members("n4=localhost:7000"));
 
         assertThat(allServe()).isTrue();
     }
@@ -244,5 +245,16 @@ class InitTest {
                 .random(random.split())
                 .groups(group -> group.stateMachine(new Text()))
                 .start();
+    }
+
+    @Test
+    void aSingleFirstMemberOutsideLoopbackWaitsToo() {
+        members = new String[] {"n1=n1:7000"};
+        start("n1", node -> node);
+        assertThat(allServe()).isFalse();
+
+        assertThat(node("n1").init()).isTrue();
+
+        assertThat(allServe()).isTrue();
     }
 }

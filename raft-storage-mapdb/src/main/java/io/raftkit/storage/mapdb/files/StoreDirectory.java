@@ -34,12 +34,14 @@ import java.util.stream.Stream;
  *   damaged-*                  directories with damaged logs that were set aside
  *   note-*, disputed-*         the node's, if its snapshot store is a custom one
  *   dropped-write              the groups that may lack a write which recovery has dropped as corrupt
+ *   corrupt-*                  the bytes of such a write
  *   setting-aside              the owner of a log that is being set aside
  *   *.tmp                      unfinished files and spare segments; ignored after a crash
  * </pre>
  */
 public record StoreDirectory(Path path) {
     private static final String ASIDE = "damaged-";
+    private static final String CORRUPT = "corrupt-";
     private static final String SPARE = "spare-";
 
     /** Copy-on-write file systems, which never overwrite data in place. */
@@ -57,6 +59,15 @@ public record StoreDirectory(Path path) {
 
     public Path identity() {
         return path.resolve("identity");
+    }
+
+    public Path droppedWrite() {
+        return path.resolve("dropped-write");
+    }
+
+    /** The copy of a corrupt write. The checksum keeps a later write at the same place from replacing it. */
+    public Path corruptWrite(Path segment, long offset, int checksum) {
+        return path.resolve(CORRUPT + segment.getFileName() + "-" + offset + "-" + Integer.toHexString(checksum));
     }
 
     public Path newIdentity() {
@@ -176,13 +187,13 @@ public record StoreDirectory(Path path) {
         }
     }
 
-    /** Names of all files, except {@code lost+found} and those that outlast a log: {@code damaged-*} and the node's. */
+    /** Names of all files, except {@code lost+found} and those that outlast a log: damaged data and the node's. */
     public List<String> names() throws IOException {
         try (Stream<Path> files = Files.list(path)) {
             return files.map(file -> file.getFileName().toString())
                     .filter(name -> !name.equals("lost+found") && !name.startsWith(ASIDE))
                     .filter(name -> !name.startsWith("note-") && !name.startsWith("disputed-"))
-                    .filter(name -> !name.startsWith(InitFile.NAME))
+                    .filter(name -> !name.startsWith(InitFile.NAME) && !name.startsWith(CORRUPT))
                     .sorted()
                     .toList();
         }

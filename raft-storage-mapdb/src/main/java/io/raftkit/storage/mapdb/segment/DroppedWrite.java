@@ -14,14 +14,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.zip.CRC32C;
 
 /**
  * Remembers across restarts that recovery has removed a last batch that {@linkplain Tail#looksCorrupt looked corrupt}:
  * see {@link DiskListener#droppedCorruptWrite}. The file has a line for each group that is not repaired yet. An empty
- * file stands for all groups, because the unreadable batch does not show which groups it has changed.
+ * file stands for all groups, because the unreadable batch does not show which groups it has changed. Deleting the file
+ * accepts the loss, also while the log is open.
  */
 public final class DroppedWrite {
     private static final Log LOG = Log.of(DroppedWrite.class);
@@ -29,7 +33,10 @@ public final class DroppedWrite {
     /** The groups of a host are repaired at about the same time, and share one write of the file. */
     private static final long SAVE_DELAY_NANOS = 200_000_000;
 
+    private static final long WATCH_NANOS = 1_000_000_000;
+
     private final Ownership ownership;
+    private final Map<String, DiskListener> listeners = new ConcurrentSkipListMap<>();
     private final Set<String> unrepaired = new ConcurrentSkipListSet<>();
     private final AtomicBoolean isSaveDue = new AtomicBoolean();
 
@@ -37,25 +44,29 @@ public final class DroppedWrite {
         this.ownership = ownership;
     }
 
-    private static Path file(StoreDirectory directory) {
-        return directory.path().resolve("dropped-write");
-    }
-
-    /** Durably records the loss for all groups. Call it before the batch is erased. */
-    static void record(StoreDirectory directory) throws IOException {
-        DurableFiles.write(file(directory), Bytes.EMPTY);
+    /** Durably copies the bytes of the batch to a file, and records the loss for all groups. Call it before the erasure. */
+    static Path record(StoreDirectory directory, SegmentFile segment, Tail corrupt) throws IOException {
+        byte[] bytes = new byte[Math.toIntExact(corrupt.bytes())];
+        segment.volume().getData(corrupt.offset(), bytes, 0, bytes.length);
+        CRC32C checksum = new CRC32C();
+        checksum.update(bytes);
+        Path copy = directory.corruptWrite(segment.path(), corrupt.offset(), (int) checksum.getValue());
+        DurableFiles.write(copy, Bytes.wrap(bytes));
+        DurableFiles.write(directory.droppedWrite(), Bytes.EMPTY);
+        return copy;
     }
 
     /** Reads the record of a recovered log that holds these groups. */
     public static DroppedWrite read(Ownership ownership, Collection<GroupId> groups) throws IOException {
         DroppedWrite dropped = new DroppedWrite(ownership);
-        Path file = file(ownership.directory());
+        Path file = ownership.directory().droppedWrite();
         if (Files.exists(file)) {
             Set<String> named = Set.copyOf(Files.readAllLines(file, ISO_8859_1));
             groups.stream()
                     .map(GroupId::value)
                     .filter(group -> named.isEmpty() || named.contains(group))
                     .forEach(dropped.unrepaired::add);
+            ownership.disk().schedule(WATCH_NANOS, dropped::watch);
         }
         return dropped;
     }
@@ -63,12 +74,31 @@ public final class DroppedWrite {
     /** Tells the listener of a group if its log is not repaired yet. From any thread. */
     public void report(GroupId group, DiskListener listener) {
         if (unrepaired.contains(group.value())) {
+            listeners.put(group.value(), listener);
             listener.droppedCorruptWrite(() -> forget(group));
+            if (!unrepaired.contains(group.value())) { // the watch may have missed this listener
+                listener.lossAccepted();
+            }
+        }
+    }
+
+    private void watch() {
+        if (ownership.isClosed() || unrepaired.isEmpty()) {
+            return;
+        }
+        if (Files.notExists(ownership.directory().droppedWrite())) {
+            LOG.warn("the loss of the corrupt write in {} is accepted", ownership.directory());
+            unrepaired.clear();
+            listeners.values().forEach(DiskListener::lossAccepted);
+            listeners.clear();
+        } else {
+            ownership.disk().schedule(WATCH_NANOS, this::watch);
         }
     }
 
     /** Records that a group was repaired or removed. From any thread. */
     public void forget(GroupId group) {
+        listeners.remove(group.value());
         if (unrepaired.remove(group.value()) && !isSaveDue.getAndSet(true)) {
             try {
                 ownership.disk().schedule(SAVE_DELAY_NANOS, this::save);
@@ -83,12 +113,12 @@ public final class DroppedWrite {
         if (ownership.isClosed()) {
             return;
         }
-        Path file = file(ownership.directory());
+        Path file = ownership.directory().droppedWrite();
         List<String> groups = List.copyOf(unrepaired);
         try {
             if (groups.isEmpty()) {
                 DurableFiles.delete(file);
-            } else {
+            } else if (Files.exists(file)) {
                 DurableFiles.write(file, Bytes.utf8(String.join("\n", groups) + "\n"));
             }
         } catch (IOException e) {
@@ -99,8 +129,8 @@ public final class DroppedWrite {
     /** An outdated file is safe: it names too many groups. */
     private void notSaved(Exception cause) {
         LOG.warn(
-                "{} cannot be updated, so the next start may wait longer for a missing voter: {}",
-                file(ownership.directory()),
+                "{} cannot be updated, so the next start may wait for a missing voter: {}",
+                ownership.directory().droppedWrite(),
                 cause.toString());
     }
 }

@@ -204,9 +204,7 @@ public final class SegmentRecovery {
     }
 
     private void clearTornWrite(SegmentFile active, Tail torn) throws IOException {
-        if (torn.looksCorrupt()) {
-            DroppedWrite.record(directory);
-        }
+        Path copy = torn.looksCorrupt() ? DroppedWrite.record(directory, active, torn) : null;
         if (torn.bytes() > 0) {
             LOG.warn(
                     "{}/{}: overwrote {} bytes with zeros at offset {} of {}: {}",
@@ -215,9 +213,10 @@ public final class SegmentRecovery {
                     torn.bytes(),
                     torn.offset(),
                     active.path(),
-                    torn.looksCorrupt()
-                            ? "the last write, which is complete but corrupt, and may have been acknowledged. This"
-                                    + " server waits for the other voters before it votes. Check the disk"
+                    copy != null
+                            ? "the last write, which is complete but corrupt, and may have been acknowledged. Its bytes"
+                                    + " are in " + copy + ". This server does not vote until another voter or an"
+                                    + " operator has settled that. Check the disk"
                             : "a write that a crash interrupted before it was acknowledged");
             torn.erase(active.volume());
         }

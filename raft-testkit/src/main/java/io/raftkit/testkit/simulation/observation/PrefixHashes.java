@@ -18,6 +18,8 @@ public final class PrefixHashes {
     /** The entry that a gap of indexes may follow; null if there is none, or the end of the gap is known. */
     private @Nullable LogId beforeGap;
 
+    private @Nullable LogId endOfGap;
+
     /** Lets one log start far beyond this known entry, in the same term and with the same prefix hash. */
     public void allowGapAfter(LogId last) {
         beforeGap = last;
@@ -58,6 +60,14 @@ public final class PrefixHashes {
         if (beforeGap != null && id.term() == beforeGap.term() && id.index() - beforeGap.index() >= MIN_GAP) {
             hashes.put(id, hashes.get(beforeGap));
             beforeGap = null;
+            endOfGap = id;
+        } else if (endOfGap != null && id.term() == endOfGap.term() + 1 && id.index() - endOfGap.index() > MIN_GAP) {
+            // Several restored members skip again, after the first entry of their cluster.
+            Long ofFirst = hashes.get(new LogId(id.term(), endOfGap.index() + 1));
+            if (ofFirst != null) {
+                hashes.put(id, ofFirst);
+                endOfGap = null;
+            }
         }
         Long known = hashes.get(id);
         if (known == null) {
