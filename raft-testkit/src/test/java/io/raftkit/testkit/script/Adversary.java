@@ -265,6 +265,9 @@ final class Adversary {
 
     /** Whether the others are a majority of the committed configuration, and of each that a server uses or has stored. */
     private boolean mayLoseItsDisk(ScriptedServer server) {
+        if (explored.servers().stream().anyMatch(each -> each.hasForgotten() || each.hasOpenLoss())) {
+            return false;
+        }
         Stream<Configuration> ofServers = explored.servers().stream()
                 .flatMap(each -> Stream.of(
                         each.disk().durableConfiguration(),

@@ -22,6 +22,7 @@ record Ending(long seed, List<String> survivors, boolean othersHang, boolean isT
         }
         explored.command("resume");
         explored.command("fit");
+        repairLosses(explored);
         List<ScriptedServer> majority = smallestMajority(explored);
         List<ScriptedServer> others = explored.servers(server -> !majority.contains(server));
         boolean hang = othersHang && !others.isEmpty();
@@ -35,6 +36,20 @@ record Ending(long seed, List<String> survivors, boolean othersHang, boolean isT
             explored.command("resume");
             releaseIf(true, explored);
             explored.command("converge");
+        }
+    }
+
+    /** A server with a corrupt write waits for all voters. The operator then follows the leader's advice, if any. */
+    private static void repairLosses(ExploredCluster explored) {
+        if (!explored.servers(server -> server.hasForgotten() || server.hasOpenLoss())
+                .isEmpty()) {
+            explored.command("serve");
+            explored.command("run", 2 * Opening.TIMEOUT);
+        }
+        for (ScriptedServer server : explored.revoked()) {
+            explored.command("crash", server);
+            explored.command("wipe", server);
+            explored.command("restart", server, "of", explored.names);
         }
     }
 

@@ -22,9 +22,12 @@ final class ExploredCluster {
     /** The commands so far, in blocks. */
     private final List<List<List<String>>> blocks = new ArrayList<>();
 
+    private boolean isBeyondPromise;
+
     ExploredCluster(List<String> names, Consumer<Step> observer) {
         this.names = names;
-        this.cluster = new ScriptedCluster(observer);
+        this.cluster = new ScriptedCluster(
+                observer.andThen(step -> isBeyondPromise |= LostTail.isBeyondPromise(step.server())));
         cluster.mute();
         beginBlock();
     }
@@ -45,6 +48,20 @@ final class ExploredCluster {
         } else {
             words.add(String.valueOf(part instanceof ScriptedServer server ? server.id() : part));
         }
+    }
+
+    /** Whether a failure of this run would show no bug. See {@link LostTail#isBeyondPromise}. */
+    boolean isBeyondPromise() {
+        return isBeyondPromise || servers().stream().anyMatch(LostTail::isBeyondPromise);
+    }
+
+    /** The servers whose loss of entries a leader has noticed. They wait for an operator to give them empty disks. */
+    List<ScriptedServer> revoked() {
+        return servers(server -> server.disk().hasLost(1)
+                && committed()
+                        .filter(members -> members.concerns(server.id())
+                                && !members.isOf(server.id(), server.disk().incarnation()))
+                        .isPresent());
     }
 
     void beginBlock() {

@@ -28,12 +28,17 @@ record ExploredRun(long seed, List<Move> moves, Ending ending) {
             Adversary adversary = new Adversary(explored, opening);
             for (int i = 0; i < moves.size(); i++) {
                 adversary.make(moves.get(i));
+                if (explored.isBeyondPromise()) {
+                    return Optional.empty();
+                }
                 progress.accept(i + 1);
             }
             ending.play(explored);
             return Optional.empty();
         } catch (AssertionError | RuntimeException failure) {
-            return Optional.of(new Finding(this, explored.script(), failure));
+            return explored.isBeyondPromise()
+                    ? Optional.empty()
+                    : Optional.of(new Finding(this, explored.script(), failure));
         }
     }
 }

@@ -16,12 +16,16 @@ import io.raftkit.testkit.simulation.observation.Violation;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Checks what servers claim and believe against what has really been committed and stored. {@link SafetyInvariants}
  * records that history, and checks the claims of votes and acknowledgements.
  */
 final class HistoryInvariants {
+    private static final Pattern LOST_ENTRY = Pattern.compile("no longer has entry (\\d+)");
+
     private final Servers servers;
 
     /** The last entry that was committed when each read arrived at its first server. */
@@ -47,6 +51,7 @@ final class HistoryInvariants {
         for (Effect effect : step.effects()) {
             check(server, effect, history);
         }
+        supportsNoLoss(step, history);
         if (step.before().role() == ServerRole.NEWCOMER && server.status().role() != ServerRole.NEWCOMER) {
             admissionIsCommitted(server, step.input(), history);
         }
@@ -86,10 +91,41 @@ final class HistoryInvariants {
                     () -> server.id() + " believes that entry " + removed.configurationIndex() + " has removed it");
         } else if (effect instanceof Effect.Done done) {
             changeIsCommitted(server, done, history);
-        } else if (effect instanceof Effect.Suspicious suspicious) {
+        } else if (effect instanceof Effect.Suspicious suspicious && !isTrueLoss(suspicious)) {
             throw new Violation(
                     "No False Alarm", server.id() + " suspects " + suspicious.from() + ": " + suspicious.what());
         }
+    }
+
+    private boolean isTrueLoss(Effect.Suspicious suspicious) {
+        Matcher entry = LOST_ENTRY.matcher(suspicious.what());
+        return entry.find() && servers.named(suspicious.from()).disk().hasLost(Long.parseLong(entry.group(1)));
+    }
+
+    /** A server that has lost a committed entry supports no log without it, for as long as it must wait. */
+    private static void supportsNoLoss(Step step, SafetyInvariants history) {
+        ScriptedServer server = step.server();
+        LogId lost = server.disk().durableOrLostLast();
+        if (!server.disk().lacksLostEntries()
+                || !server.mustAwaitVoters()
+                || history.lastCommitted().index() == 0) {
+            return;
+        }
+        LogId needed =
+                history.idAt(Math.min(lost.index(), history.lastCommitted().index()));
+        boolean grants = step.effects().stream()
+                .anyMatch(effect -> effect instanceof Effect.Send send
+                        && send.message() instanceof Message.PreVoteResponse answer
+                        && answer.granted()
+                        && step.input() instanceof Input.Receive asked
+                        && asked.from().equals(send.to())
+                        && asked.message() instanceof Message.RequestPreVote request
+                        && request.lastLog().compareTo(needed) < 0);
+        require(
+                !grants || needed.compareTo(lost) > 0,
+                "Roll Call",
+                () -> server.id() + " grants a pre-vote to a log without the committed " + needed
+                        + ", which it has lost");
     }
 
     private static void claimIsTrue(ScriptedServer sender, NodeId to, Message message, SafetyInvariants history) {
@@ -168,7 +204,9 @@ final class HistoryInvariants {
         }
         for (RaftCore.Replica follower : leader.running().followers()) {
             require(
-                    !follower.id().equals(from) || disk.keepsUpTo(follower.matchIndex()),
+                    !follower.id().equals(from)
+                            || disk.keepsUpTo(follower.matchIndex())
+                            || disk.hasLost(follower.matchIndex()),
                     "Match Index Is Durable",
                     () -> leader.id() + " believes that " + from + " has entry " + follower.matchIndex());
         }

@@ -143,8 +143,9 @@ final class LivenessCommands {
      * that could still be committed. Before the first commit, all initial members are needed.
      */
     static boolean mustServe(ScriptedCluster cluster, Collection<ScriptedServer> group) {
-        List<ScriptedServer> working =
-                group.stream().filter(ScriptedServer::isWorking).toList();
+        List<ScriptedServer> working = group.stream()
+                .filter(server -> server.isWorking() && !lacksAcknowledged(cluster, server))
+                .toList();
         Servers servers = cluster.servers();
         Map.Entry<Long, Configuration> committed =
                 cluster.committed().configurations().lastEntry();
@@ -157,6 +158,16 @@ final class LivenessCommands {
                         .filter(server -> committed == null
                                 || server.disk().has(cluster.committed().lastCommitted()))
                         .allMatch(server -> servers.areMajority(server.status().configuration(), working::contains));
+    }
+
+    /** Whether the server has lost entries that it has acknowledged to a present leader. It counts as a lost disk. */
+    private static boolean lacksAcknowledged(ScriptedCluster cluster, ScriptedServer server) {
+        return server.disk().lacksLostEntries()
+                && cluster.servers().all().stream()
+                        .filter(ScriptedServer::leads)
+                        .flatMap(leader -> leader.running().followers().stream())
+                        .anyMatch(each ->
+                                each.id().equals(server.id()) && !server.disk().keepsUpTo(each.matchIndex()));
     }
 
     private void converge() {

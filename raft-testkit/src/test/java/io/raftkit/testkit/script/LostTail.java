@@ -3,16 +3,16 @@ package io.raftkit.testkit.script;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.EntryType;
 import io.raftkit.model.LogEntry;
+import io.raftkit.model.ServerRole;
 import io.raftkit.model.Snapshot;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * A power failure after which one server lacks its newest entries, although it may have acknowledged them: its last
- * write is corrupt, or its disk is an old copy, which may also lack its newest votes. Another server campaigns first,
- * and reaches only some of the others.
+ * One server lacks its newest entries after a crash, although it may have acknowledged them: its last write is corrupt,
+ * or its disk is an old copy, which may also lack its newest votes. The others crash too, or go on with their leader.
  *
- * <p>No design keeps the entries unless an intact voter is heard in time. So all servers then run until they commit.
+ * <p>Any moves may follow. A run ends early once it leaves what ADR 0069 promises: see {@link #isBeyondPromise}.
  */
 final class LostTail {
     private static final int MOST_ENTRIES = 4;
@@ -29,23 +29,40 @@ final class LostTail {
         if (!isSurvivable()) {
             return;
         }
-        explored.command("heal");
-        explored.command("crash");
+        boolean isOfAll = !mayGoOnWithLeader() || random.nextInt(3) == 0;
+        explored.command("crash", isOfAll ? List.of() : victim);
         explored.dropAll();
         boolean isCorrupt = random.nextBoolean();
         for (int left = isCorrupt ? 1 : 1 + random.nextInt(MOST_ENTRIES); left > 0 && mayLoseLastEntry(); left--) {
             explored.command("lose", victim, isCorrupt ? List.of("corrupt") : List.of());
         }
-        if (!isCorrupt && random.nextBoolean()) {
+        if (!isCorrupt && isOfAll && random.nextBoolean()) {
             explored.command("revert", victim);
         }
-        explored.command("restart");
-        explored.any(random, server -> server != victim).ifPresent(candidate -> {
-            explored.command("campaign", candidate);
-            explored.command(
-                    "stabilize", explored.servers(each -> each == victim || each == candidate || random.nextBoolean()));
-        });
-        explored.command("serve");
+        explored.command("restart", isOfAll ? List.of() : victim);
+        if (isOfAll && random.nextBoolean()) {
+            explored.servers().stream()
+                    .filter(each -> each != victim && random.nextInt(4) > 0)
+                    .forEach(each -> explored.command("campaign", each));
+            explored.command("exchange", 1, explored.servers(each -> each == victim || random.nextInt(4) > 0));
+        }
+    }
+
+    /**
+     * Whether a server that has lost entries or votes has waited as long as it must. No design keeps the entries unless
+     * an intact voter is heard in time.
+     */
+    static boolean isBeyondPromise(ScriptedServer server) {
+        return server.isUp() && server.hasForgotten() && !server.mustAwaitVoters();
+    }
+
+    /** An election or transfer that is under way needs no further pre-vote, and a leader counts earlier answers. */
+    private boolean mayGoOnWithLeader() {
+        long committed = explored.cluster.committed().lastCommitted().index();
+        return victim.disk().durableLast().index() <= committed
+                && explored.servers().stream()
+                        .map(each -> each.status().role())
+                        .noneMatch(role -> role == ServerRole.CANDIDATE || role == ServerRole.PRE_CANDIDATE);
     }
 
     /** Whether all servers can serve under one configuration, and no message outlives the power failure. */
@@ -53,7 +70,7 @@ final class LostTail {
         Configuration committed = explored.committed().orElse(null);
         return committed != null
                 && explored.cluster.network().held().isEmpty()
-                && explored.servers().stream().allMatch(ScriptedServer::isUp)
+                && explored.servers().stream().allMatch(each -> each.isUp() && !each.hasForgotten())
                 && explored.servers().stream()
                         .map(each -> each.disk().durableConfiguration())
                         .allMatch(each -> each == null || each.equals(committed))

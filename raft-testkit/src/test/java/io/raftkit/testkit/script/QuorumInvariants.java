@@ -82,13 +82,25 @@ final class QuorumInvariants {
                 isOfItsTerm, () -> status.id() + " commits " + index + " of an earlier term by counting");
         // One sync can commit the entry that a change waits for, and further entries by the next configuration.
         long awaited = Math.max(before.commitIndex() + 1, before.configurationIndex());
+        // The answer that shows a voter's loss of entries revokes its vote first, and then counts by that
+        // configuration.
+        boolean isRevocation = before.configurationIndex() <= before.commitIndex()
+                && revokesOneVote(configuration, status.configuration());
         boolean isByNext = before.configurationIndex() < status.configurationIndex()
-                && holds(configuration, has(awaited, status, disk))
+                && (isRevocation || holds(configuration, has(awaited, status, disk)))
                 && holds(status.configuration(), has(index, status, disk));
         SafetyInvariants.require(
                 isByNext || holds(configuration, has(index, status, disk)),
                 () -> status.id() + " commits " + index + " without a majority of "
                         + ConfigurationSyntax.of(configuration));
+    }
+
+    private static boolean revokesOneVote(Configuration before, Configuration after) {
+        return before.voters().size() == after.voters().size() + 1
+                && before.members().stream()
+                        .anyMatch(each -> each.isVoter()
+                                && after.concerns(each.id())
+                                && !after.isOf(each.id(), each.incarnation()));
     }
 
     /** Whether a voter is known to the leader to have this entry. */

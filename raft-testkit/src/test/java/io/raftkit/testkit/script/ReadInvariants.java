@@ -31,11 +31,18 @@ final class ReadInvariants {
         long sentRound;
         final Map<NodeId, Long> answeredRound = new HashMap<>();
 
+        /** The last round that has reached each server. */
+        final Map<NodeId, Long> receivedRound = new HashMap<>();
+
         /** For each read, the last round that had been sent when it arrived. */
         final Map<RequestId, Long> roundBefore = new HashMap<>();
 
         /** When each server last heard this leader, by that server's clock. */
         final Map<NodeId, Long> heardAt = new HashMap<>();
+
+        void received(NodeId at, long round) {
+            receivedRound.put(at, later(receivedRound.getOrDefault(at, 0L), round));
+        }
 
         void answered(NodeId from, long round) {
             answeredRound.put(from, later(answeredRound.getOrDefault(from, 0L), round));
@@ -54,6 +61,7 @@ final class ReadInvariants {
         if (step.input() instanceof Input.Receive received) {
             received(server, received.from(), received.message());
         }
+        step.effects().forEach(effect -> answersOnlyItsOwnTerm(server, effect));
         if (!step.before().isLeader() && !server.leads()) {
             return;
         }
@@ -86,10 +94,24 @@ final class ReadInvariants {
     private void received(ScriptedServer server, NodeId from, Message message) {
         if (message instanceof Message.AppendEntries request) {
             of(request.term()).heardAt.put(server.id(), server.clocks().nanos());
+            of(request.term()).received(server.id(), request.round());
+        } else if (message instanceof QuietMessage.Mark mark) {
+            of(mark.term()).received(server.id(), mark.round());
         } else if (message instanceof Message.AppendEntriesResponse answer) {
             of(answer.term()).answered(from, answer.round());
         } else if (message instanceof QuietMessage.Acknowledgement answer) {
             of(answer.term()).answered(from, answer.round());
+        }
+    }
+
+    /** Rounds begin anew in each term, so the round of an earlier term's request would confirm a later read. */
+    private void answersOnlyItsOwnTerm(ScriptedServer server, Effect effect) {
+        if (effect instanceof Effect.Send send
+                && send.message() instanceof Message.AppendEntriesResponse answer
+                && later(0, answer.round()) > of(answer.term()).receivedRound.getOrDefault(server.id(), 0L)) {
+            throw new Violation(
+                    "True Claims",
+                    server.id() + " answers round " + answer.round() + " of term " + answer.term() + " unasked");
         }
     }
 

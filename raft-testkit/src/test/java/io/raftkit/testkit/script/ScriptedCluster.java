@@ -83,6 +83,7 @@ import org.jspecify.annotations.Nullable;
  *   wipe n1 log            the same, but its snapshot stays
  *   lose n1                the disk of a crashed server loses its last entry without a trace, as an old copy does
  *   lose n1 corrupt        the same, but the disk reports a corrupt last write
+ *   accept n1              an operator gives up that write
  *   revert n1              the disk of a crashed server forgets its terms and votes since its last entry
  *   fails n1 deliver n1    runs the command after n1, which must stop n1 because it violates an invariant
  *   status n1              prints the state of n1

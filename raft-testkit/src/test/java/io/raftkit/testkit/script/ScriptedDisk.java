@@ -76,6 +76,7 @@ final class ScriptedDisk {
     private long sequence;
     private long version;
     private LogId lost = LogId.ZERO;
+    private long lostIndex;
 
     /** The incarnation whose damaged log this disk has set aside; null if there is none. */
     private @Nullable Incarnation former;
@@ -276,12 +277,14 @@ final class ScriptedDisk {
         incarnation = new Incarnation(next);
         durable.become(new Image());
         lost = LogId.ZERO;
+        lostIndex = 0;
         snapshot = onlyLog ? snapshot : null;
         crash();
     }
 
     void loseLastEntry() {
         lost = durableOrLostLast();
+        lostIndex = Math.max(lostIndex, durableLast().index());
         durable.entries.remove(durable.entries.size() - 1);
         crash();
     }
@@ -292,6 +295,16 @@ final class ScriptedDisk {
             durable.hardState = new HardState(durableLast().term(), null);
         }
         crash();
+    }
+
+    /** Whether this disk has lost an entry at this index or a later one. */
+    boolean hasLost(long index) {
+        return index <= lostIndex;
+    }
+
+    /** Whether the disk has not regained the entries that it has lost, nor better ones. */
+    boolean lacksLostEntries() {
+        return lost.compareTo(durableLast()) > 0;
     }
 
     /** As {@link #durableLast}, but as if {@link #loseLastEntry} had removed nothing. */

@@ -76,6 +76,7 @@ final class ServerCommands {
         verbs.put("crash", this::crash);
         verbs.put("wipe", this::wipe);
         verbs.put("lose", words -> servers.named(words.get(0)).loseLastEntry(words.contains("corrupt")));
+        verbs.put("accept", words -> servers.named(words).forEach(ScriptedServer::acceptLoss));
         verbs.put("revert", words -> servers.named(words).forEach(ScriptedServer::forgetLaterTerms));
         verbs.put("status", words -> servers.named(words).forEach(server -> transcript.print(server.describe())));
         verbs.put("restart", this::restart);
