@@ -19,9 +19,9 @@ import io.raftkit.runtime.snapshot.StateCommitter;
 import io.raftkit.runtime.state.Durability;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.SnapshotStream;
+import jakarta.inject.Inject;
 import java.io.IOException;
 import java.time.Duration;
-import javax.inject.Inject;
 
 /**
  * Moves each first member of a recovered or restored cluster beyond the {@link SkippedIndexes} (ADR 0072). The node
