@@ -19,7 +19,7 @@
     <jraft.version>1.4.1</jraft.version>
     <jraft.rocksdb.version>8.8.1</jraft.rocksdb.version>
     <microraft.version>0.9</microraft.version>
-    <ratis.version>3.3.1</ratis.version>
+    <ratis.version>3.3.0</ratis.version>
   </properties>
 
   <dependencies>
