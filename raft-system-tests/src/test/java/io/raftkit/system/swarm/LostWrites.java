@@ -1,6 +1,9 @@
 package io.raftkit.system.swarm;
 
+import io.raftkit.model.Configuration;
+import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.Suffrage;
 import io.raftkit.testkit.simulation.environment.Machine;
 import io.raftkit.testkit.simulation.environment.Machines;
 import io.raftkit.testkit.simulation.observation.DiskContents;
@@ -9,8 +12,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.Future;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -19,6 +24,7 @@ import java.util.regex.Pattern;
  * is lost. ADR 0069 promises that only if an intact voter is heard in time, so each episode begins with healthy groups:
  *
  * <ol>
+ *   <li>Another member may become a voter, which the victim will forget.
  *   <li>The largest minority of the voters is cut off, and the others commit writes.
  *   <li>The victim crashes, alone or with all machines, and loses writes in each of its groups. With an odd number of
  *       voters, the victim and the minority are now a majority that lacks committed entries.
@@ -107,12 +113,16 @@ abstract class LostWrites extends Feature {
         Collections.shuffle(voters, new Random(random.nextLong()));
         NodeId victim = voters.get(0);
         List<NodeId> behind = voters.subList(1, 1 + (voters.size() - 1) / 2);
-        List<Target> targets = swarm.world().groups().stream()
+        Optional<NodeId> newcomer = Optional.of(voters.getLast()).filter(any -> drawsNewcomer());
+        List<Replica> replicas = swarm.world().groups().stream()
                 .filter(each -> canLoseVoter(each) && each.servers().contains(victim))
                 .map(each -> swarm.replica(each, victim))
-                .map(replica ->
-                        new Target(replica, replica.group.configurations().lastKey(), prepare(replica)))
                 .toList();
+        newcomer.ifPresent(id -> change(group, id, Suffrage.OBSERVER));
+        List<Target> targets = replicas.stream()
+                .map(replica -> new Target(replica, prepare(replica)))
+                .toList();
+        newcomer.ifPresent(id -> change(group, id, Suffrage.VOTER));
         beforeCut(group);
         behind.forEach(this::cutOff);
         swarm.world().groups().forEach(swarm::write);
@@ -131,7 +141,7 @@ abstract class LostWrites extends Feature {
         swarm.world().note("the links work again");
         machines.network().restoreLinks();
         swarm.world().groups().forEach(each -> each.observers().linksRestored());
-        restart(crashed, victim, behind, isReported);
+        restart(crashed, victim, behind, isReported && newcomer.isEmpty());
 
         swarm.pass(LONG_ABSENCE);
         swarm.operator.makeHealthy();
@@ -139,8 +149,31 @@ abstract class LostWrites extends Feature {
         targets.forEach(target -> requireRepairReported(target.replica()));
     }
 
-    /** A replica of the victim, and the index of its group's configuration when the episode began. */
-    private record Target(Replica replica, long configuration, Loss loss) {}
+    /** With spares, the leader chooses the voters. A forgotten voter gets only the usual wait. */
+    private boolean drawsNewcomer() {
+        return !swarm.has(FeatureKind.SPARES) && isHeardInTime() && random.nextBoolean();
+    }
+
+    /** A replica of the victim. */
+    private record Target(Replica replica, Loss loss) {}
+
+    /** Gives a member this suffrage, and waits until all running members know that. */
+    private void change(Group group, NodeId id, Suffrage suffrage) {
+        swarm.world().note(id + " becomes " + suffrage);
+        Member changed = group.configuration()
+                .flatMap(members -> members.member(id))
+                .orElseThrow()
+                .with(suffrage);
+        while (!group.members().contains(changed)) {
+            swarm.commit(group, 1);
+            group.leader().ifPresent(leader -> {
+                Future<Long> answer = leader.administration().changeMembers(members -> members.with(changed));
+                swarm.await(group, Operator.NO_DEAD_END, "a change of members gets no answer", answer::isDone);
+            });
+        }
+        swarm.commit(group, 1);
+        swarm.pass(1);
+    }
 
     private void cutOff(NodeId id) {
         swarm.world().note(id + " is cut off");
@@ -165,11 +198,12 @@ abstract class LostWrites extends Feature {
     private void strike(Target target, boolean isReported) {
         Replica replica = target.replica();
         DiskContents before = copyOf(replica.disk);
-        // A voter that has forgotten a configuration does not know whom it must hear.
-        boolean hasSameMembers = replica.isMember()
-                && replica.group.configurations().lastKey() == target.configuration()
-                && before.log().configurations().higherKey(target.configuration()) == null;
-        if (!hasSameMembers || replica.isCorrupt() || !target.loss().inflict()) {
+        // During a change, a leader may need this voter, and cannot revoke its vote.
+        long committed = replica.group.configurations().lastKey();
+        boolean isSettled = replica.isMember()
+                && replica.group.configuration().filter(Configuration::isJoint).isEmpty()
+                && before.log().configurations().higherKey(committed) == null;
+        if (!isSettled || replica.isCorrupt() || !target.loss().inflict()) {
             return;
         }
         DiskContents after = replica.disk;
@@ -189,11 +223,11 @@ abstract class LostWrites extends Feature {
         swarm.coverage.add(kind);
     }
 
-    /** After a reported loss, the intact voters may stay away for long, and the victim may restart meanwhile. */
-    private void restart(List<NodeId> crashed, NodeId victim, List<NodeId> behind, boolean isReported) {
+    /** If the victim waits for the intact voters without a limit, they may stay away for long, and it may restart. */
+    private void restart(List<NodeId> crashed, NodeId victim, List<NodeId> behind, boolean isAwaited) {
         swarm.world().start(victim);
         behind.forEach(swarm.world()::start);
-        if (isReported && waitsLong() && random.nextBoolean()) {
+        if (isAwaited && waitsLong() && random.nextBoolean()) {
             swarm.pass(random.nextInt(LONG_ABSENCE));
             swarm.world().machines().crash(victim);
             swarm.world().start(victim);
