@@ -72,6 +72,18 @@ class TokenRotationIT {
     }
 
     @Test
+    void theContentOfATokenFileWorksAsAToken() {
+        String content = "\ufeff" + OLD + "\r\n";
+        try (ServedCluster cluster = new ServedCluster(ClientPortOptions.DEFAULTS.tokens(() -> toWrite(OLD)));
+                RaftClient fixed = RaftClient.connect(ClientOptions.DEFAULTS.token(content), cluster.servers());
+                RaftClient reading =
+                        RaftClient.connect(ClientOptions.DEFAULTS.token(() -> content), cluster.servers())) {
+            assertThat(text(fixed)).isEmpty();
+            assertThat(text(reading)).isEmpty();
+        }
+    }
+
+    @Test
     void aSupplierThatThrowsIsNamedAndAskedAgain() {
         AtomicBoolean isBroken = new AtomicBoolean(true);
         ClientOptions options = ClientOptions.DEFAULTS.token(() -> {

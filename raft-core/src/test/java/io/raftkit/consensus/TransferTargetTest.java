@@ -273,13 +273,13 @@ class TransferTargetTest {
 
     /** The cluster continues without an interruption. */
     @Test
-    void aLeaderThatRemovedItselfHandsOverOnlyToAVoterWithAllEntries() {
+    void aLeaderThatRemovesItselfRefusesCommandsSoThatItsSuccessorHasAllEntries() {
         leader.changesTo(FIVE.without(N1));
         leader.acknowledgesEverything(N2);
         leader.acknowledgesEverything(N3);
-        leader.proposes("x");
-        assertThat(asked(leader.acknowledgesEverything(N4)))
-                .as("of the voters that have x")
-                .containsExactly(N4);
+
+        assertThat(leader.proposes("x"))
+                .containsExactly(new Effect.Reject(List.of(proposal("x").id()), Effect.Refusal.TRANSFERRING, null));
+        assertThat(asked(leader.acknowledgesEverything(N4))).containsExactly(N2);
     }
 }

@@ -7,6 +7,7 @@ import io.raftkit.RaftNode;
 import io.raftkit.deployment.LocalHost;
 import io.raftkit.deployment.Step;
 import io.raftkit.error.EventsDroppedException;
+import io.raftkit.fixtures.BareSnapshotStore;
 import io.raftkit.fixtures.Text;
 import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.fixtures.VirtualHosts;
@@ -16,11 +17,13 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.SnapshotMetadata;
 import io.raftkit.spi.StateMachine;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -122,6 +125,26 @@ class RecoveredIndexesTest {
 
         isFull.set(false);
         assertCursorIsRefused(node, cursor);
+    }
+
+    @Test
+    void theNodeNeedsRoomForOnlyOneSnapshot() {
+        long cursor = loseWritesAndRecover();
+        AtomicInteger begun = new AtomicInteger();
+        RaftNode node = cluster.start(
+                "n3",
+                builder -> builder.members(List.of(VirtualCluster.endpoint("n3")))
+                        .stateMachine(new Text())
+                        .snapshots(new BareSnapshotStore() {
+                            @Override
+                            public Writer begin(SnapshotMetadata metadata) throws IOException {
+                                begun.incrementAndGet();
+                                return super.begin(metadata);
+                            }
+                        }));
+
+        assertCursorIsRefused(node, cursor);
+        assertThat(begun).hasValue(1);
     }
 
     @Test

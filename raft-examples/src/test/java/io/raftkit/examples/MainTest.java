@@ -114,6 +114,14 @@ class MainTest {
     }
 
     @Test
+    void aServerTakesItsMembersFromAFlag(@TempDir Path directory) {
+        assertThat(run("server", "--id=4", "--members=1=127.0.0.1:6001", "--data=" + directory))
+                .isNotZero();
+
+        assertThat(errors.toString()).contains("node 4 is not among the members [1=127.0.0.1:6001]");
+    }
+
+    @Test
     void refusalOfAServerCannotControlTheTerminal(@TempDir Path directory) throws IOException {
         Path config = Files.writeString(directory.resolve("cluster.json"), "{\"1\": {\"\\u001b[2J\": 1}}");
 

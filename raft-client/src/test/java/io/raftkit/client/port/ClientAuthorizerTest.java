@@ -95,6 +95,8 @@ class ClientAuthorizerTest {
     void tokensAreCheckedAndNeverPrinted() {
         assertThatThrownBy(() -> new AcceptedTokens(Set.of("short"), Set.of(), Set.of()))
                 .hasMessageContaining("16 characters");
+        assertThatThrownBy(() -> new AcceptedTokens(Set.of(TOKEN + "\u00e4"), Set.of(), Set.of()))
+                .hasMessageContaining("must be in ASCII");
         assertThatThrownBy(() -> new AcceptedTokens(Set.of(TOKEN), Set.of(), Set.of(TOKEN)))
                 .hasMessageContaining("must differ");
         assertThat(TOKENS.toString()).doesNotContain(TOKEN);

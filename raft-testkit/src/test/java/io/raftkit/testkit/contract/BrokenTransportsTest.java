@@ -307,6 +307,17 @@ class BrokenTransportsTest {
         }
     }
 
+    /** Drops the messages of another cluster, but does not report that cluster. */
+    static final class HidesOtherClusters extends OverMemory {
+        @Override
+        protected Transport create(Endpoint self) {
+            return new ForwardingTransport(super.create(self)) {
+                @Override
+                void metAtItsAddress(Receiver receiver, NodeId peer, ClusterId cluster) {}
+            };
+        }
+    }
+
     /** Lets anybody start where another is. */
     static final class SharesAddresses extends OverMemory {
         @Override
@@ -340,6 +351,7 @@ class BrokenTransportsTest {
                 Arguments.of(Blocks.class, "send never blocks"),
                 Arguments.of(IgnoresNewcomers.class, "reconfigure makes the named servers reachable"),
                 Arguments.of(HearsOtherClusters.class, "messages from another cluster are not delivered"),
+                Arguments.of(HidesOtherClusters.class, "old servers keep accepting writes after a recovery"),
                 Arguments.of(LosesThemForGood.class, "a restarted server can be reached again"),
                 Arguments.of(ChokesOnTheTooLarge.class, "is dropped without affecting other messages"),
                 Arguments.of(DropsTheLarge.class, "a message of the maximum size is delivered"),
@@ -361,6 +373,6 @@ class BrokenTransportsTest {
     void oneThatKeepsItsPromisesPasses() {
         ContractRun run = ContractRun.of(Honest.class);
         assertThat(run.failures()).isEmpty();
-        assertThat(run.passed()).isEqualTo(18);
+        assertThat(run.passed()).isEqualTo(19);
     }
 }

@@ -97,6 +97,8 @@ class BrokerTransportsTest {
             private synchronized void deliver(NodeId from, Envelope envelope) {
                 if (receiver != null && accepts(cluster, envelope.cluster())) {
                     receiver.receive(from, envelope);
+                } else if (receiver != null) {
+                    receiver.metAtItsAddress(from, envelope.cluster());
                 }
             }
 
@@ -127,7 +129,7 @@ class BrokerTransportsTest {
         ContractRun run = ContractRun.of(OnABroker.class);
 
         assertThat(run.failures()).isEmpty();
-        assertThat(run.passed()).isEqualTo(17);
+        assertThat(run.passed()).isEqualTo(18);
     }
 
     @Test

@@ -27,6 +27,11 @@ class ForwardingTransport implements Transport {
             public void disconnected(NodeId peer) {
                 ForwardingTransport.this.disconnected(receiver, peer);
             }
+
+            @Override
+            public void metAtItsAddress(NodeId peer, ClusterId cluster) {
+                ForwardingTransport.this.metAtItsAddress(receiver, peer, cluster);
+            }
         });
     }
 
@@ -36,6 +41,10 @@ class ForwardingTransport implements Transport {
 
     void disconnected(Receiver receiver, NodeId peer) {
         receiver.disconnected(peer);
+    }
+
+    void metAtItsAddress(Receiver receiver, NodeId peer, ClusterId cluster) {
+        receiver.metAtItsAddress(peer, cluster);
     }
 
     @Override

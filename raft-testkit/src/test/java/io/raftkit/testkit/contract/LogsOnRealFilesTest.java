@@ -5,7 +5,12 @@ import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.raftkit.memory.MemoryLogStore;
 import io.raftkit.spi.LogStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -30,6 +35,22 @@ class LogsOnRealFilesTest {
     static final class WritesElsewhere extends DurableLogStoreContract {
         @Override
         protected LogStore open(Path directory) {
+            return new MemoryLogStore();
+        }
+    }
+
+    static final class MapsItsFile extends DurableLogStoreContract {
+        @Override
+        protected LogStore open(Path directory) {
+            try (FileChannel file = FileChannel.open(
+                    Files.createDirectories(directory).resolve("log"),
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.READ,
+                    StandardOpenOption.WRITE)) {
+                var _ = file.map(FileChannel.MapMode.READ_WRITE, 0, 4096);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
             return new MemoryLogStore();
         }
     }
@@ -68,6 +89,16 @@ class LogsOnRealFilesTest {
                 .asString()
                 .contains("needs real files, extend LogStoreContract", "newDirectory()")
                 .doesNotContain("after a crash");
+    }
+
+    @Test
+    void aStoreThatMapsFilesFailsOnlyOnce() {
+        assertThat(ContractRun.of(MapsItsFile.class).failures())
+                .filteredOn(failure -> !failure.check().startsWith("aLargeLog")) // which has real files
+                .map(ContractRun.Failure::message)
+                .singleElement()
+                .asString()
+                .contains("maps files into memory", "extend LogStoreContract");
     }
 
     @Test

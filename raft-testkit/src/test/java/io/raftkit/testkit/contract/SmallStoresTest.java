@@ -131,6 +131,17 @@ class SmallStoresTest {
         }
     }
 
+    /** Copies all rows of the range, as a driver does whose fetch size ignores their length. */
+    static final class FetchesAllRows extends Table {
+        @Override
+        public List<LogEntry> read(long after, long upTo, long maxBytes) {
+            List<byte[]> fetched = super.read(after, upTo, Long.MAX_VALUE).stream()
+                    .map(entry -> entry.payload().toByteArray())
+                    .toList();
+            return super.read(after, after + fetched.size(), maxBytes);
+        }
+    }
+
     /** Has the limits of old versions of SQLite and MySQL, which even the parts of a write exceed. */
     static final class InsertsInOneStatement extends Table {
         @Override
@@ -205,6 +216,8 @@ class SmallStoresTest {
                 Arguments.of(RecoversOnePage.class, LONG_LOG, "index 1001 is missing"),
                 Arguments.of(
                         RecoversOneBuffer.class, "aLargeLogIsRecoveredWhole(java.nio.file.Path)", "a log of 72 MiB"),
+                Arguments.of(
+                        FetchesAllRows.class, "aLargeLogIsRecoveredWhole(java.nio.file.Path)", "has allocated 72 MiB"),
                 Arguments.of(InsertsInOneStatement.class, LONG_LOG, "too many SQL variables"),
                 Arguments.of(InsertsInOneStatement.class, "aWriteOfManyLargeEntriesIsKept", "packet too large"),
                 Arguments.of(InsertsWholeWrites.class, LONG_LOG, "too many SQL variables"),
