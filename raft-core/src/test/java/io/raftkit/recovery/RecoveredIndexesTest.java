@@ -1,5 +1,9 @@
 package io.raftkit.recovery;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.raftkit.runtime.TextOnDisk;
+import java.util.function.Supplier;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -86,19 +90,22 @@ class RecoveredIndexesTest {
         assertThat(cluster.get(restarted.events(last)).get(0).index()).isEqualTo(next);
     }
 
-    @Test
-    void aStopAtAnyStepKeepsTheStateAndTheGap() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStopAtAnyStepKeepsTheStateAndTheGap(boolean isOnDisk) {
         boolean hasLed = false;
         for (int steps = 0; !hasLed; steps++) {
             RecoveredIndexesTest run = new RecoveredIndexesTest();
             long cursor = run.loseWritesAndRecover();
-            RaftNode interrupted = run.start(new Text());
+            TextOnDisk.Disk disk = new TextOnDisk.Disk();
+            Supplier<StateMachine> machines = () -> isOnDisk ? new TextOnDisk(disk) : new Text();
+            RaftNode interrupted = run.start(machines.get());
             for (int i = 0; i < steps; i++) {
                 run.cluster.loop.step();
             }
             hasLed = interrupted.status().isLeader();
             run.cluster.stop("n3");
-            run.assertCursorIsRefused(run.start(new Text()), cursor);
+            run.assertCursorIsRefused(run.start(machines.get()), cursor);
             run.close();
         }
     }

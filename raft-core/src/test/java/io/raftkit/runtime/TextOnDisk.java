@@ -8,9 +8,9 @@ import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
 /** A text whose commits survive a restart. */
-final class TextOnDisk extends Text implements DurableStateMachine {
+public final class TextOnDisk extends Text implements DurableStateMachine {
     /** The last commit. */
-    static final class Disk {
+    public static final class Disk {
         Bytes position = Bytes.EMPTY;
         String text = "";
         int captures;
@@ -27,7 +27,7 @@ final class TextOnDisk extends Text implements DurableStateMachine {
 
     private final Disk disk;
 
-    TextOnDisk(Disk disk) {
+    public TextOnDisk(Disk disk) {
         this.disk = disk;
         replace(disk.text);
     }

@@ -137,6 +137,11 @@ final class ReplicaNode implements NodeListener {
             }
 
             @Override
+            public void stateSaved(NodeView placeholder) {
+                group().observers().stateSaved(replica().view());
+            }
+
+            @Override
             public void restored(NodeView placeholder, long index, long digest) {
                 // After a rebuild of the state, the node's status does not show the restored snapshot. So read its
                 // index from the disk: it may be higher than that of the snapshot's last command.

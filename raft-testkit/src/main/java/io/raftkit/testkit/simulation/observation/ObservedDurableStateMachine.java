@@ -59,6 +59,7 @@ public final class ObservedDurableStateMachine extends ObservedStateMachine
         return () -> {
             pending = null;
             commit.finish();
+            observer.stateSaved(view);
         };
     }
 

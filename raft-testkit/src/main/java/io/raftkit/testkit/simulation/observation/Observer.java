@@ -48,6 +48,9 @@ public interface Observer {
     /** The node's durable state machine begins to save its state, which has the commands up to {@code index}. */
     default void stateCommitted(NodeView node, long index) {}
 
+    /** That state now survives a crash. */
+    default void stateSaved(NodeView node) {}
+
     /** The cluster informed the node that it is no longer a member. */
     default void removed(NodeView node) {}
 

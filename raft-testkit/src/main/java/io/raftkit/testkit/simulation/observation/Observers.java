@@ -149,6 +149,11 @@ public final class Observers implements Observer {
     }
 
     @Override
+    public void stateSaved(NodeView node) {
+        notifyEach("stateSaved", observer -> observer.stateSaved(node));
+    }
+
+    @Override
     public void removed(NodeView node) {
         notifyEach("removed", observer -> observer.removed(node));
     }

@@ -1,5 +1,8 @@
 package io.raftkit.testkit.simulation.oracle;
 
+import io.raftkit.testkit.simulation.observation.PrefixHashes;
+import java.util.HashSet;
+import java.util.Set;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.LogId;
@@ -28,12 +31,21 @@ final class CommittedIsDurable implements Observer {
     /** Each disk as it was before it last lost synced writes. A leader may still count their acknowledgements. */
     private final Map<Incarnation, NodeView> beforeLoss = new HashMap<>();
 
+    /** The disks whose state has been saved since their node started. */
+    private final Set<Incarnation> savedStates = new HashSet<>();
+
     private long checked;
 
     @Override
     public void started(NodeView node, NodeStatus status) {
         disks.put(node.disk().incarnation(), node);
         latest.put(node.id(), node);
+        savedStates.remove(node.disk().incarnation());
+    }
+
+    @Override
+    public void stateSaved(NodeView node) {
+        savedStates.add(node.disk().incarnation());
     }
 
     @Override
@@ -47,8 +59,12 @@ final class CommittedIsDurable implements Observer {
         if (index <= checked || !node.log().reaches(index)) {
             return;
         }
+        boolean crossesGap = index - checked >= PrefixHashes.MIN_GAP && index == node.log().base().index();
         checked = index;
         LogId id = node.log().idAt(index);
+        if (crossesGap && savedStates.contains(node.disk().incarnation())) {
+            return; // Skipped indexes add no entry, and a state on disk crosses them without a snapshot (ADR 0072).
+        }
         List<Configuration> inForce = inForce(node, before, after);
         if (inForce.stream().noneMatch(each -> isOnMajority(id, each))) {
             throw new Violation(
