@@ -71,7 +71,7 @@ class LostTailTest {
             start("n2", "n3");
             time.pass(Duration.ofMinutes(1));
             assertThat(leader()).isEmpty();
-            assertThat(node("n2").health().reason()).contains("last write was corrupt", "(replaceAfter) for n1");
+            assertThat(node("n2").health().reason()).contains("last write was corrupt", "it waits for n1");
         }
         start("n1");
         assertThat(read()).isEqualTo("needle");
@@ -85,13 +85,14 @@ class LostTailTest {
 
     @ParameterizedTest
     @EnumSource
-    void theWaitForADeadVoterEndsAfterReplaceAfter(Kind of) throws IOException {
+    void theWaitForADeadVoterEndsOnlyWhenTheLossIsAccepted(Kind of) throws IOException {
         loseWrite(of);
         NodesOnDisk.flipValue(root.resolve("n2"));
         start("n2", "n3");
 
-        time.pass(Duration.ofMinutes(5).minus(SECONDS));
+        time.pass(Duration.ofMinutes(10));
         assertThat(leader()).isEmpty();
+        Files.delete(root.resolve("n2/log/dropped-write"));
         time.pass(SECONDS.multipliedBy(2));
         assertThat(leader()).isPresent();
     }
