@@ -29,6 +29,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -194,10 +195,20 @@ final class TestCore {
         }
 
         /** Starts the server and performs the effects of recovery. */
+        /** Starts as a node does, with a roll call. */
+        TestCore restart(boolean hasDroppedWrite) {
+            return start(core -> core.distrustLog(hasDroppedWrite));
+        }
+
         TestCore start() {
+            return start(_ -> {});
+        }
+
+        private TestCore start(Consumer<RaftCore> beforeFirstStep) {
             RecoveredState state = new RecoveredState(recovered(), snapshot, known, joinAs, address, levels, beats);
             CoreSettings settings = new CoreSettings(config, policy, withholdsVersion, false, 1);
             TestCore started = new TestCore(RaftCore.recover(N1, settings, state, () -> draw, START), members, START);
+            beforeFirstStep.accept(started.core);
             started.recovery = started.ticks();
             return started;
         }
@@ -377,6 +388,18 @@ final class TestCore {
     }
 
     /** The clock, in nanoseconds. */
+    boolean trustsLog() {
+        return core.trustsLog();
+    }
+
+    List<NodeId> awaitedVoters() {
+        return core.awaitedVoters();
+    }
+
+    long committedAt() {
+        return core.committedAt();
+    }
+
     long now() {
         return now;
     }
