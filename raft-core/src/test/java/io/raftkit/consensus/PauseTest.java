@@ -35,6 +35,11 @@ class PauseTest {
         }
 
         @Override
+        public long roundTrip(NodeId peer) {
+            return ReadRounds.ASK_ALL_AFTER_NANOS + 1;
+        }
+
+        @Override
         public boolean isDiskHung() {
             return isDiskHung;
         }
@@ -118,6 +123,40 @@ class PauseTest {
 
             assertThat(leader.millisUntilDeadline()).isEqualTo(100);
         }
+    }
+
+    @Test
+    void aRefusalEndsAPause() {
+        TestCore leader = hosted(MEMBERS).start().leads();
+        leader.timesOut();
+        leader.proposes("x");
+
+        leader.receives(N2, Given.refused(2, "2@2", 3));
+
+        assertThat(leader.millisUntilDeadline()).isEqualTo(100);
+    }
+
+    @Test
+    void withoutEntriesInFlightAPauseCountsFromTheLastAnswer() {
+        TestCore leader = hosted(MEMBERS).start().leads().after(90);
+        leader.reads(Given.request("n1", "a"));
+        leader.others().forEach(id -> leader.receives(id, Given.acceptedInRound(2, leader.latestRound(), "2@2")));
+
+        assertThat(leader.timesOut()).isEmpty();
+        assertThat(leader.millisUntilDeadline()).isEqualTo(390);
+    }
+
+    @Test
+    void anUnreachableFollowerIsProbedDuringAPauseAsWithoutIt() {
+        TestCore leader = hosted(MEMBERS).start();
+        leader.wins();
+        leader.commitsWith(N2);
+        leader.steps(new Input.Disconnected(N3));
+        List<Effect.Replicate> usual = only(Effect.Replicate.class, leader.timesOut());
+
+        assertThat(only(Effect.Replicate.class, leader.timesOut()))
+                .hasSizeGreaterThan(1)
+                .isEqualTo(usual.stream().filter(each -> each.to().equals(N3)).toList());
     }
 
     @Test
