@@ -89,6 +89,30 @@ class DoubtfulStartsIT {
     }
 
     @Test
+    void aDrillOnTheCopyOfAnOnlyVoterAsksToStopNothing() {
+        RaftNode node = startAlone();
+        node.whenReady().join();
+        long index = node.apply(Bytes.utf8("a")).join().index();
+        stop();
+        Path data = directory.resolve("n1");
+
+        Tool rewound = Tool.run(
+                "recover",
+                "--data",
+                data,
+                "--until",
+                index - 1,
+                "--into",
+                directory.resolve("drill"),
+                "--copy",
+                "--yes");
+
+        assertThat(rewound.output()).contains("It stops no server").doesNotContain("Stop the old cluster");
+        assertThat(Tool.run("recover", "--data", data, "--copy", "--yes").output())
+                .contains("on this copy");
+    }
+
+    @Test
     void aSecondProgramCannotCreateAGroupAgain() {
         for (String id : List.of("n1", "n2", "n3")) {
             start(server(id).set("electionTimeout", "10s").groups(group -> group.stateMachine(new Text())));

@@ -26,7 +26,7 @@ final class FormerCluster {
             names = "--lost",
             split = ",",
             paramLabel = "ID",
-            description = "Voters that are lost although something answers at their addresses, such as a proxy.")
+            description = "Voters whose data is lost although their addresses answer, such as empty hosts.")
     private List<NodeId> lost = List.of();
 
     boolean isCopy() {
@@ -45,9 +45,9 @@ final class FormerCluster {
         Set<NodeId> available = new HashSet<>(Set.of(self));
         answering.forEach(each -> available.add(each.id()));
         if (!answering.isEmpty() && former.toleratedFailures(available) >= 0) {
-            throw new BadInputException("nothing was changed: " + answering + " still answer, so the majority is not"
-                    + " lost, and a recovery would stop them. For a drill, add --copy. Otherwise stop them first, or"
-                    + " name them with --lost if other programs have their addresses");
+            throw new BadInputException("nothing was changed: " + answering + " still answer, so the majority"
+                    + " may not be lost, and a recovery would stop them. For a drill, add --copy. If they run without"
+                    + " this data, or other programs have their addresses, name them with --lost. Otherwise stop them");
         }
     }
 

@@ -243,7 +243,7 @@ public final class RecoverCommand implements Callable<Integer> {
         return 0;
     }
 
-    private static void requireLostMajority(Evidence best, List<StoppedServer> others) {
+    private void requireLostMajority(Evidence best, List<StoppedServer> others) {
         if (best.configuration().voters().isEmpty()) {
             throw new BadInputException("there is nothing to recover: node " + best.node()
                     + " has never joined a cluster, or has lost its data. Name a survivor with --data");
@@ -258,7 +258,7 @@ public final class RecoverCommand implements Callable<Integer> {
             }
             all.add(other.evidence());
         }
-        if (best.isMajorityOf(all)) {
+        if (best.isMajorityOf(all) && !former.isCopy()) {
             throw new BadInputException("there is nothing to recover: these are a majority of the voters "
                     + best.configuration().voters() + ". Start them, and re-add the nodes that lost their data");
         }

@@ -104,6 +104,10 @@ final class RecoverUntil {
     }
 
     private static String nextSteps(Source source, Plan plan, Path target) {
+        if (source.former().isCopy()) {
+            return "Start this node with the new directory, and with no state from elsewhere. It stops no server of"
+                    + " the former cluster.";
+        }
         return StoppedReplica.isHost(target)
                 ? "That directory has only group " + source.group()
                         + ". Start a host on it, apart from the others,"

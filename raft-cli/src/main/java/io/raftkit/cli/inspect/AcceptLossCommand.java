@@ -43,7 +43,9 @@ final class AcceptLossCommand implements Callable<Integer> {
             DurableFiles.delete(marker);
             Output.of(spec).println("accepted: the server in " + data + " no longer waits for its corrupt write");
         } else {
-            Output.of(spec).println("nothing was changed: the log in " + data + " has no open loss");
+            Output.of(spec)
+                    .println("nothing was changed: the log in " + data
+                            + " has no open loss. A server finds a corrupt write only when it starts");
         }
         return 0;
     }
