@@ -267,7 +267,9 @@ public final class GroupBuilder {
     }
 
     /**
-     * Starts the node of this group, and first creates its replica if the host has none.
+     * Starts the node of this group, and first creates its replica if the host has none. Before it creates a group, a
+     * server asks the other hosts in its list, and waits up to two election timeouts for a silent one. So do not create
+     * groups in the callback of a future.
      *
      * @throws IllegalStateException if the group runs already, a required setting is missing, or another host in a
      *     server's list has a group of this name

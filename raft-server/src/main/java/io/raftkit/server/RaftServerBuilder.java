@@ -335,8 +335,10 @@ public final class RaftServerBuilder {
 
     /**
      * Calls {@link #set} for each variable of the environment that begins with {@code RAFTKIT_}, such as {@code
-     * RAFTKIT_ELECTION_TIMEOUT}. Unknown names are only logged, because Kubernetes sets some for each service, but the
-     * name of a removed setting is refused. Empty variables, and those of the command line {@code raftkit}, are ignored.
+     * RAFTKIT_ELECTION_TIMEOUT}. Ignores the variables of the command line {@code raftkit}, of the Spring starter, and
+     * of a Kubernetes Service or Docker link.
+     *
+     * @throws IllegalArgumentException if any other such variable is unknown or empty
      */
     public RaftServerBuilder environment() {
         TextSources.readEnvironment(given, System.getenv());

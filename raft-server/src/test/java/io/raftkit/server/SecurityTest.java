@@ -248,6 +248,16 @@ class SecurityTest {
     }
 
     @Test
+    void aTokenInCodeIsAcceptedWithAndWithoutItsLineEnd() {
+        settings.clientOptions(port -> port.tokens("r".repeat(16) + "\n", "w".repeat(16)));
+
+        for (String end : List.of("", "\n")) {
+            assertThat(security().policy().roleOf(AccessPolicy.Port.CLIENT, "r".repeat(16) + end))
+                    .contains(Role.READ);
+        }
+    }
+
+    @Test
     void codeCanLimitTheTokenOfAFileAtTheClientPort() {
         settings.clientTokenFile(token).clientOptions(port -> port.tokens("0123456789abcdef", "w".repeat(16)));
 

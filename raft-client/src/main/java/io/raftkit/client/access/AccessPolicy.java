@@ -138,7 +138,7 @@ public final class AccessPolicy implements RiskSource {
 
     /** Compares the token with every accepted token, each in constant time, so that timing does not reveal a match. */
     private static Optional<Role> highestRole(String token, Function<Role, Collection<String>> tokens) {
-        byte[] shown = token.getBytes(StandardCharsets.UTF_8);
+        byte[] shown = token.strip().getBytes(StandardCharsets.UTF_8);
         Role highest = null;
         for (Role role : List.of(Role.MONITOR, Role.READ, Role.WRITE, Role.ADMINISTER)) {
             for (String accepted : tokens.apply(role)) {

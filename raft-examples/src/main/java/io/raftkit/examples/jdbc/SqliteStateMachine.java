@@ -87,7 +87,7 @@ public abstract class SqliteStateMachine
      *     only when a new or imported database is first opened, so that they cannot undo a migration. Make later changes
      *     in {@code apply}, once {@code ApplyContext.applicationVersion} allows them. Statements that set up the
      *     connection run at every start, and must be equal on all servers: pragmas such as {@code PRAGMA foreign_keys =
-     *     ON}, {@code ATTACH}, and {@code CREATE TEMP}
+     *     ON}, {@code ATTACH}, and {@code CREATE TEMP}. A restart empties a temporary table
      */
     protected SqliteStateMachine(Path directory, String... schema) {
         file = directory.resolve("state.db");

@@ -22,10 +22,11 @@ public final class TextSources {
 
     /**
      * The variables of other programs, as {@code NAME=value}: those of the {@code raftkit} tool and of the Spring
-     * starter, and those that Kubernetes sets for a Service whose name begins with {@code raftkit}.
+     * starter, and those of a Kubernetes Service or Docker link whose name begins with {@code raftkit}.
      */
     private static final Pattern OF_OTHERS = Pattern.compile("(?s)RAFTKIT_(SERVER|WITHOUT|COORDINATION_\\w+)=.*"
-            + "|RAFTKIT(_\\w+)?_((SERVICE_(HOST|PORT(_\\w+)?)|PORT_\\d+_\\w+)=|PORT=(tcp|udp|sctp)://).*");
+            + "|RAFTKIT(_\\w+)?_((SERVICE_(HOST|PORT(_\\w+)?)|PORT_\\d+_\\w+)=|PORT=(tcp|udp|sctp)://).*"
+            + "|RAFTKIT(_\\w+)?_(NAME=/|ENV_\\w+=).*");
 
     private static final Map<String, Setting<?>> ALL = all();
 

@@ -76,6 +76,8 @@ class TextSourcesTest {
                         "RAFTKIT_COORDINATION_DIRECTORY", "/data",
                         "RAFTKIT_SERVICE_HOST", "10.0.0.1",
                         "RAFTKIT_HTTP_SERVICE_PORT_METRICS", "8000",
+                        "RAFTKIT_NAME", "/web/raftkit",
+                        "RAFTKIT_ENV_LANG", "C",
                         "RAFTKIT_PORT", "tcp://10.0.0.1:7000",
                         "RAFTKIT_PORT_7000_TCP_PROTO", "tcp"));
 

@@ -34,8 +34,8 @@ public final class Pem {
 
     /** A block of certificates, at the start of a line or right after another block. Its end may be missing. */
     private static final Pattern CERTIFICATES =
-            Pattern.compile("(?m)(?:^|(?<=[A-Z0-9]-----))-----BEGIN ((?:[A-Z0-9.]+ )?CERTIFICATE|PKCS7|CMS)-----"
-                    + "[^-]*(?<end>-----END \\1-----)?");
+            Pattern.compile("(?m)(?:^|(?<=[A-Z0-9]-----))-----BEGIN ((?:[A-Z0-9.]+ )?CERTIFICATE(?: CHAIN)?"
+                    + "|PKCS7|PKCS #7 SIGNED DATA|CMS)-----[^-]*(?<end>-----END \\1-----)?");
 
     private static final int SEQUENCE = 0x30;
     private static final int OCTET_STRING = 0x04;

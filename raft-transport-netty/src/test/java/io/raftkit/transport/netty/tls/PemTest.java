@@ -54,6 +54,12 @@ class PemTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"X509 CERTIFICATE", "CERTIFICATE CHAIN", "PKCS #7 SIGNED DATA"})
+    void anOlderLabelHidesNoAuthority(String label) throws CertificateException {
+        assertThat(subjects(FIRST.replace("CERTIFICATE", label))).isEqualTo(subjects(FIRST));
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"X509 CRL", "DH PARAMETERS", "PRIVATE KEY", "CERTIFICATE REQUEST"})
     void otherBlocksAreIgnoredAlsoWithoutALineBreak(String kind) throws CertificateException {
         String block = "-----BEGIN " + kind + "-----\nAAAA\n-----END " + kind + "-----";
