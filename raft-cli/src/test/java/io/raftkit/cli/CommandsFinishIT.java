@@ -33,7 +33,7 @@ class CommandsFinishIT extends ThreeHosts {
         add(1, "a");
         server(2).host().remove(GroupId.of("a"));
         server(1).close();
-        succeeds(Tool.run("recover", "--data", data(1), "--group", "a", "--yes"));
+        succeeds(Tool.run("recover", "--data", data(1), "--group", "a", "--lost", "n2", "--yes"));
         start(1);
         add(1, "a");
         succeeds(run("backup", directory.resolve("a"), "--group", "a"));

@@ -146,14 +146,14 @@ class SecondClusterIT {
     }
 
     @Test
-    void aRecoveredCopyStopsTheOldServersOnlyAtTheAddressOfTheirMember() throws IOException {
+    void aServerThatWasRecoveredByMistakeStopsTheOldServersOnlyAtTheAddressOfTheirMember() throws IOException {
         String[] all = {"n1", "n2", "n3"};
         List<RaftNode> live = List.of(node("n1", all), node("n2", all));
         write(node("n3", all), "a");
         servers.remove(2).close();
         String usual = address("n3");
         addresses.remove("n3");
-        succeeds("recover", "--data", directory.resolve("n3"), "--addr", address("n3"), "--yes");
+        succeeds("recover", "--data", directory.resolve("n3"), "--addr", address("n3"), "--lost", "n1,n2", "--yes");
 
         RaftNode drill = node("n3", all);
         live.forEach(SecondClusterIT::awaitOtherCluster);

@@ -113,11 +113,18 @@ class SurveyIT extends ThreeHosts {
         assertThat(add(1, "a")).isEqualTo(1);
     }
 
+    /** Creates a group on n1, and again on other hosts while they cannot ask n1. */
+    private void createTwice(String group, int... others) {
+        create(group, 1);
+        server(1).close();
+        create(group, others);
+        start(1);
+    }
+
     @Test
     void noCommandChoosesBetweenTwoClustersOfOneName() throws IOException {
         startWithHttpOnlyAtN1();
-        create("a", 1);
-        create("a", 2);
+        createTwice("a", 2);
         assertThat(add(1, "a") + add(2, "a")).isEqualTo(2);
         RaftNode stopped = server(2).host().node(GroupId.of("a")).orElseThrow();
         String other = stopped.status().configuration().clusterId() + " on n2";
@@ -148,8 +155,7 @@ class SurveyIT extends ThreeHosts {
     @Test
     void eachOfTwoClustersOfOneNameCanBeSaved() throws IOException {
         startWithHttpOnlyAtN1();
-        create("a", 1);
-        create("a", 2, 3);
+        createTwice("a", 2, 3);
         assertThat(add(1, "a") + add(2, "a")).isEqualTo(2);
         succeeds(run("backup", directory.resolve("http"), "--group", "a", "--host", "n1"));
 
