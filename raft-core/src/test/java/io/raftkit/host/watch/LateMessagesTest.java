@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkit.RaftHost;
 import io.raftkit.RaftNode;
 import io.raftkit.consensus.HostMessage;
+import io.raftkit.consensus.Message;
 import io.raftkit.consensus.QuietMessage;
 import io.raftkit.fixtures.VirtualHosts;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeHealth;
+import io.raftkit.spi.Envelope;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,6 +64,29 @@ class LateMessagesTest {
         cluster.delayNanos = 0;
         cluster.pass(5_000);
         assertThat(node.health().isReady()).isTrue();
+    }
+
+    /** The marks may have waited in a queue since before their sender lost its leadership. */
+    @Test
+    void afterARefusedReadMarksDoNotMakeAFollowerReady() {
+        WatchedHosts cluster = new WatchedHosts(1);
+        String leader = cluster.leaderOf("g0");
+        String follower = others(leader).get(0);
+        RaftNode node = cluster.hosts.node(follower, "g0");
+        cluster.isLost = sent -> sent.from().equals(follower) && sent.message() instanceof Message.ReadIndex;
+        Message refusal = new Message.ReadIndexResponse(List.of(), Message.ReadIndexResponse.REFUSED);
+
+        cluster.deliver(
+                leader,
+                follower,
+                new Envelope(GroupId.of("g0"), node.status().configuration().clusterId(), refusal));
+        cluster.pass(20_000);
+        assertThat(node.health().isReady()).isFalse();
+
+        cluster.isLost = _ -> false;
+        cluster.pass(5_000);
+        assertThat(node.health().isReady()).isTrue();
+        assertThat(cluster.sentWithin(20_000)).noneMatch(sent -> sent.message() instanceof Message.ReadIndex);
     }
 
     /** The follower goes on hearing heartbeats, so only its probes show that it is cut off. */

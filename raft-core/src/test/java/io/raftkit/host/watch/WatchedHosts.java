@@ -231,8 +231,11 @@ final class WatchedHosts {
     }
 
     void deliver(String from, String to, HostMessage message) {
-        Objects.requireNonNull(receivers.get(to))
-                .receive(NodeId.of(from), new Envelope(GroupId.of("."), ClusterId.NONE, message));
+        deliver(from, to, new Envelope(GroupId.of("."), ClusterId.NONE, message));
+    }
+
+    void deliver(String from, String to, Envelope envelope) {
+        Objects.requireNonNull(receivers.get(to)).receive(NodeId.of(from), envelope);
     }
 
     static List<String> others(String id) {
