@@ -194,12 +194,12 @@ final class TestCore {
             return this;
         }
 
-        /** Starts the server and performs the effects of recovery. */
         /** Starts as a node does, with a roll call. */
         TestCore restart(boolean hasDroppedWrite) {
             return start(core -> core.distrustLog(hasDroppedWrite));
         }
 
+        /** Starts the server and performs the effects of recovery. */
         TestCore start() {
             return start(_ -> {});
         }
