@@ -22,6 +22,9 @@ record Ending(long seed, List<String> survivors, boolean othersHang, boolean isT
         }
         explored.command("resume");
         explored.command("fit");
+        if (Math.floorMod(seed, 8) == 1) {
+            holdRollCall(explored);
+        }
         repairLosses(explored);
         List<ScriptedServer> majority = smallestMajority(explored);
         List<ScriptedServer> others = explored.servers(server -> !majority.contains(server));
@@ -36,6 +39,17 @@ record Ending(long seed, List<String> survivors, boolean othersHang, boolean isT
             explored.command("resume");
             releaseIf(true, explored);
             explored.command("converge");
+        }
+    }
+
+    /** The power fails, and each server then shows the log that the run has left it with. Moves rarely get that far. */
+    private static void holdRollCall(ExploredCluster explored) {
+        if (explored.servers(ScriptedServer::hasForgotten).isEmpty()) {
+            explored.command("crash");
+            explored.dropAll();
+            explored.command("restart");
+            explored.servers().forEach(server -> explored.command("campaign", server));
+            explored.command("exchange", 1);
         }
     }
 

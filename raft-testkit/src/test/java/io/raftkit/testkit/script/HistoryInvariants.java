@@ -33,6 +33,8 @@ final class HistoryInvariants {
 
     private final Map<RequestId, Configuration> changes = new HashMap<>();
 
+    private final ShownLogs shownLogs = new ShownLogs();
+
     HistoryInvariants(Servers servers) {
         this.servers = servers;
     }
@@ -52,6 +54,7 @@ final class HistoryInvariants {
             check(server, effect, history);
         }
         supportsNoLoss(step, history);
+        shownLogs.stepped(step);
         if (step.before().role() == ServerRole.NEWCOMER && server.status().role() != ServerRole.NEWCOMER) {
             admissionIsCommitted(server, step.input(), history);
         }
@@ -113,14 +116,10 @@ final class HistoryInvariants {
         }
         LogId needed =
                 history.idAt(Math.min(lost.index(), history.lastCommitted().index()));
-        boolean grants = step.effects().stream()
-                .anyMatch(effect -> effect instanceof Effect.Send send
-                        && send.message() instanceof Message.PreVoteResponse answer
-                        && answer.granted()
-                        && step.input() instanceof Input.Receive asked
-                        && asked.from().equals(send.to())
-                        && asked.message() instanceof Message.RequestPreVote request
-                        && request.lastLog().compareTo(needed) < 0);
+        boolean grants = step.input() instanceof Input.Receive asked
+                && asked.message() instanceof Message.RequestPreVote request
+                && request.lastLog().compareTo(needed) < 0
+                && ShownLogs.grants(step, asked.from());
         require(
                 !grants || needed.compareTo(lost) > 0,
                 "Roll Call",
