@@ -1,8 +1,5 @@
 package io.raftkit.testkit.simulation.oracle;
 
-import io.raftkit.testkit.simulation.observation.PrefixHashes;
-import java.util.HashSet;
-import java.util.Set;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.LogId;
@@ -11,11 +8,14 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.testkit.simulation.observation.NodeView;
 import io.raftkit.testkit.simulation.observation.Observer;
+import io.raftkit.testkit.simulation.observation.PrefixHashes;
 import io.raftkit.testkit.simulation.observation.Violation;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * A committed entry is durable on a majority of the voters, and the leader's disk counts like any other (diss. 10.2.1).
@@ -59,7 +59,8 @@ final class CommittedIsDurable implements Observer {
         if (index <= checked || !node.log().reaches(index)) {
             return;
         }
-        boolean crossesGap = index - checked >= PrefixHashes.MIN_GAP && index == node.log().base().index();
+        boolean crossesGap = index - checked >= PrefixHashes.MIN_GAP
+                && index == node.log().base().index();
         checked = index;
         LogId id = node.log().idAt(index);
         if (crossesGap && savedStates.contains(node.disk().incarnation())) {
