@@ -1,5 +1,6 @@
 package io.raftkit.testkit.script;
 
+import io.raftkit.model.NodeId;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
@@ -55,6 +56,8 @@ record Ending(long seed, List<String> survivors, boolean othersHang, boolean isT
 
     /** A server with a corrupt write waits for all voters. The operator then follows the leader's advice, if any. */
     private static void repairLosses(ExploredCluster explored) {
+        explored.servers(server -> server.hasOpenLoss() && awaitsFormerVoter(explored, server))
+                .forEach(server -> explored.command("accept", server));
         if (!explored.servers(server -> server.hasForgotten() || server.hasOpenLoss())
                 .isEmpty()) {
             explored.command("serve");
@@ -65,6 +68,14 @@ record Ending(long seed, List<String> survivors, boolean othersHang, boolean isT
             explored.command("wipe", server);
             explored.command("restart", server, "of", explored.names);
         }
+    }
+
+    /** A server that has left the voters never shows its log, so only the operator can end the wait for it. */
+    private static boolean awaitsFormerVoter(ExploredCluster explored, ScriptedServer server) {
+        List<NodeId> awaited = server.running().awaitedVoters();
+        return explored.servers().stream()
+                .anyMatch(other -> awaited.contains(other.id())
+                        && !other.status().configuration().isVoter(other.id()));
     }
 
     private static void releaseIf(boolean condition, ExploredCluster explored) {
