@@ -6,7 +6,7 @@ import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.replication.SnapshotInstaller;
 import jakarta.inject.Inject;
 
-/** The core's status after the latest turn of the {@link RaftLoop}. Any thread may read it. */
+/** The core's status after the latest turn of the {@link RaftLoop}, or a later change. Any thread may read it. */
 @NodeScope
 final class PublishedStatus {
     private final RaftCore core;

@@ -198,7 +198,7 @@ class ReadsOnCallerIT {
                 long before = onCaller.get();
                 write(acknowledged);
                 Eventually.holds("reads on the caller", () -> onCaller.get() > before);
-                Leaders.ask(this::leader, node -> node.administration().transferLeadership());
+                Leaders.ask(this::leader, ReadsOnCallerIT::handOver);
             }
             RaftNode follower = nodes.stream()
                     .filter(node -> !node.equals(leader()))
@@ -213,6 +213,13 @@ class ReadsOnCallerIT {
             each.get();
         }
         assertThat(restores).hasPositiveValue();
+    }
+
+    private static CompletableFuture<Void> handOver(RaftNode leader) {
+        long term = leader.status().term();
+        return leader.administration()
+                .transferLeadership()
+                .thenRun(() -> assertThat(leader.status()).matches(now -> !now.isLeader() || now.term() > term));
     }
 
     private void write(AtomicLong acknowledged) {
