@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Tag;
 
 /** {@link SimpleLog} passes the contract of log stores that keep files. */
 @Tag("full")
+@Tag("runbooks")
 class SimpleLogTest extends DurableLogStoreContract {
     @Override
     protected LogStore open(Path directory) {

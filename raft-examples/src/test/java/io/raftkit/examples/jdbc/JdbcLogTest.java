@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@link JdbcLog} passes the contract of log stores, on SQLite. */
 @Tag("full")
+@Tag("runbooks")
 class JdbcLogTest extends LogStoreContract {
     private final Map<Path, BreakableSqlite> databases = new HashMap<>();
 

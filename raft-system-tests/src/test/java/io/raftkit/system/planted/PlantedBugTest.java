@@ -79,6 +79,7 @@ class PlantedBugTest {
 
     @Test
     @Tag("full")
+    @Tag("rigs")
     void everyBugCompiles() {
         assertThat(PlantedBugs.FOLDERS.stream().map(PlantedBug::in).flatMap(List::stream))
                 .allSatisfy(bug ->

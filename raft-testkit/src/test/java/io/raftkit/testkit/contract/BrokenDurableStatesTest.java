@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Durable state machines that break one promise each: the contract finds them. */
 @Tag("full")
+@Tag("rigs")
 class BrokenDurableStatesTest {
     abstract static class OfTallies extends DurableStateMachineContract {
         @Override

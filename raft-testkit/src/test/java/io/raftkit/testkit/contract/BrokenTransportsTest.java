@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Transports that break one promise each: the contract notices, and says which. */
 @Tag("full")
+@Tag("rigs")
 class BrokenTransportsTest {
     static final class Honest extends OverMemory {}
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 
 /** A store that opens a file as soon as it is made, which may fail, is as good as one that waits for recover. */
 @Tag("full")
+@Tag("rigs")
 class EagerStoreContractTest extends DurableLogStoreContract {
     @Override
     protected LogStore open(Path directory) {

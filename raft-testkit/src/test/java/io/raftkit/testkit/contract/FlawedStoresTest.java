@@ -18,6 +18,7 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /** The contract is believed only while it finds what is broken on purpose, and says which promise that is. */
 @Tag("full")
+@Tag("rigs")
 class FlawedStoresTest {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The contract for durable state machines passes correct stores on real files, and fails broken ones. */
 @Tag("full")
+@Tag("rigs")
 class StatesOnRealFilesTest {
     abstract static class OnRealFiles extends BrokenDurableStatesTest.OfTallies {
         @Override

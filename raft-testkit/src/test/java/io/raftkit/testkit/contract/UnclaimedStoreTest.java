@@ -62,6 +62,7 @@ class UnclaimedStoreTest {
 
     @Test
     @Tag("full")
+    @Tag("rigs")
     void aStoreWithoutClaimPasses() {
         ContractRun run = ContractRun.of(HasNoClaim.class);
 

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Random histories: the checker says what trying every order says, and never gives up on what is easy. */
 @Tag("full")
+@Tag("rigs")
 class CheckerStressTest {
     private static final int CASES = 1_000;
     private static final int LARGE = 40;
