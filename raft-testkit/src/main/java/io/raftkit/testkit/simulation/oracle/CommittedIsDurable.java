@@ -31,7 +31,7 @@ final class CommittedIsDurable implements Observer {
     /** Each disk as it was before it last lost synced writes. A leader may still count their acknowledgements. */
     private final Map<Incarnation, NodeView> beforeLoss = new HashMap<>();
 
-    /** The disks whose state has been saved since their node started. */
+    /** The disks whose state has been saved since their node started, or was beyond skipped indexes already. */
     private final Set<Incarnation> savedStates = new HashSet<>();
 
     private long checked;
@@ -40,7 +40,11 @@ final class CommittedIsDurable implements Observer {
     public void started(NodeView node, NodeStatus status) {
         disks.put(node.disk().incarnation(), node);
         latest.put(node.id(), node);
-        savedStates.remove(node.disk().incarnation());
+        if (status.commitIndex() - checked >= PrefixHashes.MIN_GAP) {
+            stateSaved(node);
+        } else {
+            savedStates.remove(node.disk().incarnation());
+        }
     }
 
     @Override
