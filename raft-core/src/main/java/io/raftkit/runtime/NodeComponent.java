@@ -26,9 +26,8 @@ import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
 import io.raftkit.runtime.node.PreStartServices;
 import io.raftkit.runtime.node.Thresholds;
-import io.raftkit.runtime.repair.ReplayShortcut;
 import io.raftkit.runtime.repair.Scrubber;
-import io.raftkit.runtime.repair.SnapshotRefetch;
+import io.raftkit.runtime.repair.SnapshotNeeds;
 import io.raftkit.runtime.repair.StateRebuild;
 import io.raftkit.runtime.request.ClientRequests;
 import io.raftkit.runtime.request.StartedNode;
@@ -83,9 +82,7 @@ interface NodeComponent extends StartedNode {
 
     StateRebuild rebuild();
 
-    SnapshotRefetch refetch();
-
-    ReplayShortcut shortcut();
+    SnapshotNeeds snapshotNeeds();
 
     ReplicaComparison comparison();
 

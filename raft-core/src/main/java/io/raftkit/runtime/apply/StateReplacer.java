@@ -12,6 +12,7 @@ import io.raftkit.runtime.snapshot.RestoreRetry;
 import io.raftkit.runtime.snapshot.StateCommitter;
 import io.raftkit.runtime.state.ConditionTracker;
 import jakarta.inject.Inject;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -104,6 +105,11 @@ public final class StateReplacer {
         return Math.max(
                 Math.max(cursor.lastApplied(), condition.startIndex()),
                 restorer.latest().map(Snapshot::index).orElse(0L));
+    }
+
+    /** The latest snapshot in the store. */
+    public Optional<Snapshot> stored() {
+        return restorer.latest();
     }
 
     /** Restores the {@link Checkpoint} instead of the node's {@code own} snapshot, if any. Returns whether it did. */

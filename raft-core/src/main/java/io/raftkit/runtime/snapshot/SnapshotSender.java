@@ -187,6 +187,13 @@ public final class SnapshotSender {
      * requests one with {@code take}. From any thread.
      */
     public void offerState(NodeId to, long minIndex, LongFunction<CompletableFuture<Snapshot>> take) {
+        if (!preference.grantsRequest()) {
+            return;
+        }
+        if (minIndex == 0) { // the member is still choosing a source
+            peers.send(to, new Message.StateOffer(null));
+            return;
+        }
         onBulkLoop(() -> {
             try {
                 Snapshot latest = store.latest()
