@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
@@ -227,6 +228,12 @@ public final class GroupBuilder {
      */
     public GroupBuilder holdVersion(boolean value) {
         node.holdVersion(value);
+        return this;
+    }
+
+    /** See {@link RaftNodeBuilder#acceptResultsBefore}. */
+    public GroupBuilder acceptResultsBefore(Instant value) {
+        node.acceptResultsBefore(value);
         return this;
     }
 

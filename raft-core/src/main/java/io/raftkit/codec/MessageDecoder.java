@@ -3,7 +3,6 @@ package io.raftkit.codec;
 import io.raftkit.codec.v1.AppendEntriesResponseV1;
 import io.raftkit.codec.v1.AppendEntriesV1;
 import io.raftkit.codec.v1.ChangeV1;
-import io.raftkit.codec.v1.ChecksumsResponseV1;
 import io.raftkit.codec.v1.EnvelopeV1;
 import io.raftkit.codec.v1.FetchSnapshotV1;
 import io.raftkit.codec.v1.ForwardProposalsV1;
@@ -18,8 +17,6 @@ import io.raftkit.codec.v1.QuietV1;
 import io.raftkit.codec.v1.ReadIndexResponseV1;
 import io.raftkit.codec.v1.ReadIndexV1;
 import io.raftkit.codec.v1.RemovedV1;
-import io.raftkit.codec.v1.ReplicaDifferenceV1;
-import io.raftkit.codec.v1.RequestChecksumsV1;
 import io.raftkit.codec.v1.RequestPreVoteV1;
 import io.raftkit.codec.v1.RequestVoteV1;
 import io.raftkit.codec.v1.SnapshotPieceV1;
@@ -39,7 +36,6 @@ import io.raftkit.model.LogId;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Proposal;
-import io.raftkit.model.ReplicaDifference;
 import io.raftkit.model.SnapshotChunk;
 import io.raftkit.model.Suffrage;
 import java.util.List;
@@ -73,8 +69,7 @@ final class MessageDecoder {
             case TIMEOUT_NOW -> timeoutNow(envelope.getTimeoutNow());
             case JOIN -> join(envelope.getJoin());
             case REMOVED -> removed(envelope.getRemoved());
-            case REQUEST_CHECKSUMS -> requestChecksums(envelope.getRequestChecksums());
-            case CHECKSUMS_RESPONSE -> checksumsResponse(envelope.getChecksumsResponse());
+            case REQUEST_CHECKSUMS, CHECKSUMS_RESPONSE -> new Message.Obsolete();
             case REQUEST_STATE ->
                 new Message.RequestState(WireValues.notNegative(
                         "min_index", envelope.getRequestState().getMinIndex()));
@@ -284,30 +279,6 @@ final class MessageDecoder {
 
     private static Message removed(RemovedV1 message) {
         return new Message.Removed(WireValues.notNegative("configuration_index", message.getConfigurationIndex()));
-    }
-
-    private static Message requestChecksums(RequestChecksumsV1 message) {
-        return new Message.RequestChecksums(
-                WireValues.notNegative("first_index", message.getFirstIndex()),
-                WireValues.notNegative("last_index", message.getLastIndex()),
-                message.hasDifference() ? difference(message.getDifference()) : null);
-    }
-
-    private static Message checksumsResponse(ChecksumsResponseV1 message) {
-        return new Message.ChecksumsResponse(
-                WireValues.notNegative("first_index", message.getFirstIndex()),
-                WireValues.notNegative("last_index", message.getLastIndex()),
-                SharedBytes.fromProtobuf(message.getChecksums()),
-                message.getApplication(),
-                message.hasDifference() ? difference(message.getDifference()) : null);
-    }
-
-    private static ReplicaDifference difference(ReplicaDifferenceV1 difference) {
-        return new ReplicaDifference(
-                NodeId.of(difference.getNode()),
-                WireValues.notNegative("first_index", difference.getFirstIndex()),
-                WireValues.notNegative("last_index", difference.getLastIndex()),
-                Printable.of(difference.getDescription()));
     }
 
     private static long term(long value) {

@@ -3,7 +3,6 @@ package io.raftkit.runtime;
 import io.raftkit.consensus.RaftCore;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.runtime.apply.Applier;
-import io.raftkit.runtime.divergence.ReplicaComparison;
 import io.raftkit.runtime.health.Gauges;
 import io.raftkit.runtime.node.GroupWatch;
 import io.raftkit.runtime.node.HostServices;
@@ -30,7 +29,6 @@ final class LoopDuties {
     private final Replicator replicator;
     private final Gauges gauges;
     private final Rollout rollout;
-    private final ReplicaComparison comparison;
     private final StateRebuild rebuild;
     private final QuietTime quiet;
     private final GroupWatch watch;
@@ -47,7 +45,6 @@ final class LoopDuties {
             Replicator replicator,
             Gauges gauges,
             Rollout rollout,
-            ReplicaComparison comparison,
             StateRebuild rebuild,
             QuietTime quiet,
             HostServices hosting,
@@ -61,7 +58,6 @@ final class LoopDuties {
         this.replicator = replicator;
         this.gauges = gauges;
         this.rollout = rollout;
-        this.comparison = comparison;
         this.rebuild = rebuild;
         this.quiet = quiet;
         this.watch = hosting.watch();
@@ -77,7 +73,6 @@ final class LoopDuties {
     void onTick() {
         gauges.measure(core, raft.nanoTime());
         core.awaitDeclarations(rollout.awaitedByLeader(core.status(0)));
-        comparison.tick(core, raft.nanoTime());
         rebuild.repairDamage();
     }
 

@@ -1,6 +1,7 @@
 package io.raftkit.session;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.EntryType;
 import io.raftkit.model.LogEntry;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -82,6 +83,9 @@ public sealed interface SessionRequest {
     /** A member declares or confirms a version of the application. From feature level 3 on; clients cannot send it. */
     record Declare(Bytes content) implements SessionRequest {}
 
+    /** A member compares its results or its state with the others'. From feature level 4 on; clients cannot send it. */
+    record Compare(Bytes content) implements SessionRequest {}
+
     /** A session that has been silent since the entry at {@code since}. */
     record Silent(long session, long since) {}
 
@@ -116,6 +120,19 @@ public sealed interface SessionRequest {
     byte APPLY_PREPARED = 7;
 
     byte DECLARE = 8;
+    byte COMPARE = 9;
+
+    /** Whether an entry has a {@link Compare}. */
+    static boolean compares(LogEntry entry) {
+        return entry.type() == EntryType.SESSION
+                && !entry.payload().isEmpty()
+                && entry.payload().at(0) == COMPARE;
+    }
+
+    /** Whether an encoded request is one that only members make. */
+    static boolean isOfMember(Bytes encoded) {
+        return declares(encoded) || (!encoded.isEmpty() && encoded.at(0) == COMPARE);
+    }
 
     /** Whether an encoded request is a {@link Declare}. */
     static boolean declares(Bytes encoded) {
@@ -153,7 +170,7 @@ public sealed interface SessionRequest {
     /** The session to which an encoded request belongs; 0 if it belongs to none. */
     static long sessionOf(Bytes encoded) {
         byte kind = encoded.length() > Long.BYTES ? encoded.at(0) : OPEN;
-        return kind == OPEN || kind == EXPIRE || kind == DECLARE ? 0 : encoded.longAt(1);
+        return kind == OPEN || kind == EXPIRE || isOfMember(encoded) ? 0 : encoded.longAt(1);
     }
 
     /** The encoded form. */
@@ -173,6 +190,8 @@ public sealed interface SessionRequest {
             case Close close -> write(CLOSE, close.session());
             case Declare(Bytes content) ->
                 write(1 + content.length(), target -> target.put(DECLARE).put(content.asByteBuffer()));
+            case Compare(Bytes content) ->
+                write(1 + content.length(), target -> target.put(COMPARE).put(content.asByteBuffer()));
             case Expire(long term, List<Silent> sessions) ->
                 write(1 + Long.BYTES + Integer.BYTES + sessions.size() * 2 * Long.BYTES, target -> {
                     target.put(EXPIRE).putLong(term).putInt(sessions.size());
@@ -248,6 +267,7 @@ public sealed interface SessionRequest {
                             ? new KeepAlive(source.getLong(), source.getLong(), source.getLong(), source.getLong())
                             : new KeepAlive(source.getLong(), source.getLong());
                 case DECLARE -> new Declare(encoded.slice(1));
+                case COMPARE -> new Compare(encoded.slice(1));
                 case CLOSE -> new Close(source.getLong());
                 case EXPIRE -> new Expire(source.getLong(), silent(source));
                 case SKIP ->

@@ -90,9 +90,8 @@ public interface NodeListener {
     default void suspicious(NodeId from, String what) {}
 
     /**
-     * A member's state machine has produced other results or events than those of other members. Called once on the
-     * leader that detects this, and once on that member. The replica is only suspected of diverging: if the states turn
-     * out to be equal, the node reports no risk, and may call this method again for later entries.
+     * A member has produced other results or events than the other members, or has another state, and nothing has shown
+     * that the states are equal. Called once on the leader, and once on that member.
      */
     default void replicaDiffers(ReplicaDifference difference) {}
 

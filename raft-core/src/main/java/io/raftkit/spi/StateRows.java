@@ -1,6 +1,8 @@
 package io.raftkit.spi;
 
 import io.raftkit.model.Bytes;
+import java.io.IOException;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
@@ -18,4 +20,26 @@ public interface StateRows {
      * @return false to leave this state out of the comparison
      */
     boolean listRows(BiConsumer<Bytes, Bytes> rows);
+
+    /**
+     * Freezes the rows of a state on disk, so that members whose results have differed can compare their states. Called
+     * like {@link DurableStateMachine#capture}: directly after a commit, and never while a capture is open. It should be
+     * fast. By default, the state is not compared.
+     */
+    default Optional<Frozen> freezeRows() {
+        return Optional.empty();
+    }
+
+    /** The rows of one commit. They are listed once, on another thread, while further commands are applied. */
+    interface Frozen extends AutoCloseable {
+        /**
+         * Passes the key and value of each row, in any order, and leaves out nothing that belongs to the state.
+         *
+         * @return whether equal data always has equal bytes. Only then can other rows prove that a state is wrong
+         */
+        boolean list(BiConsumer<Bytes, Bytes> rows) throws IOException;
+
+        @Override
+        void close();
+    }
 }

@@ -16,7 +16,6 @@ import io.raftkit.model.LogId;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Proposal;
-import io.raftkit.model.ReplicaDifference;
 import io.raftkit.model.RequestId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotChunk;
@@ -64,10 +63,7 @@ final class SampleMessages {
                 new Message.Join(new Member(N1, "host1:7000", INCARNATION), new Levels(1, 7), Bytes.EMPTY, "", true, 0),
                 new Message.Removed(0),
                 new Message.Removed(MAX),
-                new Message.RequestChecksums(257, MAX, null),
-                new Message.RequestChecksums(1, 0, new ReplicaDifference(N1, 257, 512, "n1 differs")),
-                new Message.ChecksumsResponse(257, 512, Bytes.utf8("checksum"), 7, null),
-                new Message.ChecksumsResponse(1, 0, Bytes.EMPTY, 0, new ReplicaDifference(N1, 1, MAX, "n1 differs")),
+                new Message.Obsolete(),
                 new Message.ClientAddress("host1:7100"),
                 new HostMessage.Leading(334),
                 new HostMessage.MoveRequest(GroupId.of("orders-7"), new ClusterId(new UUID(1, 2)), 3, -1),

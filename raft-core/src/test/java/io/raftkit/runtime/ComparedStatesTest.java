@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkit.Administration;
 import io.raftkit.RaftNode;
 import io.raftkit.RaftNodeBuilder;
-import io.raftkit.consensus.Message;
 import io.raftkit.error.NotLeaderException;
 import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.memory.MemorySnapshotStore;
@@ -35,7 +34,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
@@ -313,11 +311,9 @@ class ComparedStatesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void withoutTheHashesOfEarlierReleasesOnlyTheSettingOutvotes(boolean isSet) {
-        Predicate<Message> isHash = message -> message instanceof Message.ChecksumsResponse response
-                && response.firstIndex() == 3
-                && response.lastIndex() == 0;
-        startAll((id, node) -> (isSet ? node.outvoteReplicas(true) : node).transport(cluster.losing(id, isHash)));
+    void withoutHashesOnlyTheSettingOutvotes(boolean isSet) {
+        captures = Captures.FAILING;
+        startAll((id, node) -> isSet ? node.outvoteReplicas(true) : node);
         sumOf("n3").sum = 1_000;
 
         assertThat(run(10, 0)).containsExactly("n1", "n3");

@@ -2,12 +2,10 @@ package io.raftkit.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkit.OldLevels;
 import io.raftkit.RaftNode;
 import io.raftkit.RaftNodeBuilder;
 import io.raftkit.Session;
 import io.raftkit.StateMachines;
-import io.raftkit.consensus.Message;
 import io.raftkit.fixtures.Counter;
 import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
@@ -15,11 +13,8 @@ import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.model.ReplicaDifference;
-import io.raftkit.spi.Envelope;
 import io.raftkit.spi.NodeListener;
 import io.raftkit.spi.StateMachine;
-import io.raftkit.spi.Transport;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,11 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** The comparison alone: {@link OutvotedReplicaTest} has its consequences. */
 class DifferingReplicasTest {
@@ -44,12 +36,6 @@ class DifferingReplicasTest {
 
     /** The reporting node and the named one, for each call of a listener. */
     private final List<String> reports = new ArrayList<>();
-
-    /** The receivers of messages about checksums. */
-    private final List<String> receivers = new ArrayList<>();
-
-    /** What a transport throws that does not know the messages; null if it knows them. */
-    private @Nullable Throwable ofTransport;
 
     @AfterEach
     void close() {
@@ -89,29 +75,12 @@ class DifferingReplicasTest {
                                 IDS.stream().map(VirtualCluster::endpoint).toList())
                         .stateMachine(new Counter())
                         .outvoteReplicas(false)
-                        .transport(watched(cluster.network.transport(NodeId.of(id))))
                         .listener(new NodeListener() {
                             @Override
                             public void replicaDiffers(ReplicaDifference difference) {
                                 reports.add(id + " names " + difference.node());
                             }
                         })));
-    }
-
-    private Transport watched(Transport transport) {
-        return (Transport) Proxy.newProxyInstance(
-                Transport.class.getClassLoader(), new Class<?>[] {Transport.class}, (proxy, method, arguments) -> {
-                    if (method.getName().equals("send")
-                            && arguments[1] instanceof Envelope envelope
-                            && (envelope.message() instanceof Message.RequestChecksums
-                                    || envelope.message() instanceof Message.ChecksumsResponse)) {
-                        receivers.add(arguments[0].toString());
-                        if (ofTransport != null) {
-                            throw ofTransport;
-                        }
-                    }
-                    return method.invoke(transport, arguments);
-                });
     }
 
     /** Starts all nodes, and makes n1 the leader. */
@@ -172,13 +141,14 @@ class DifferingReplicasTest {
     @Test
     void aRandomLeaderNamesItselfAfterASingleCommand() {
         startWith("n1", random("n1"));
-        writeAndWait(1);
+        write(1);
         long last = cluster.leader().status().lastApplied();
+        cluster.pass(SECONDS);
         writeAndWait(600);
 
         assertThat(reports).containsExactly("n1 names n1");
         assertThat(reason("n1"))
-                .isEqualTo("n1 differs from n2 and n3 in the results or events of entries 1 to " + last);
+                .isEqualTo("n1 differs from n2 and n3 in the results or events of entries 4 to " + last);
     }
 
     @Test
@@ -249,49 +219,42 @@ class DifferingReplicasTest {
     }
 
     @Test
-    void aReplayThatDiffersIsFoundInAnIdleCluster() {
-        startAll((id, node) -> node);
-        writeAndWait(300);
-        cluster.stop("n3");
-        start("n3", node -> node.stateMachine(randomFrom(5, 5, "n3")));
-        cluster.pass(SECONDS.multipliedBy(2));
-
-        assertThat(reason("n1")).isEqualTo("n3 differs from n1 and n2 in the results or events of entries 1 to 256");
-    }
-
-    @Test
-    void aNodeThatRestoredASnapshotIsComparedFromTheNextRunOn() {
+    void aNodeThatRestoredASnapshotIsComparedFromTheNextEntryOn() {
         startAll((id, node) -> node);
         writeAndWait(300);
         cluster.get(cluster.node("n3").snapshot());
         cluster.stop("n3");
-        start("n3", node -> node.stateMachine(randomFrom(800, 800, "n3")));
-        writeAndWait(300);
+        start("n3", node -> node.stateMachine(randomFrom(302, 302, "n3")));
         cluster.pass(SECONDS);
+        writeAndWait(1);
         assertThat(reports).isEmpty();
 
-        writeAndWait(500);
-        assertThat(reason("n1")).endsWith("entries 769 to 1024");
+        writeAndWait(1);
+
+        assertThat(reason("n1")).startsWith("n3 differs from n1 and n2");
     }
 
     @Test
-    void anIdleClusterSendsNoChecksums() {
+    void aBurstOfCommandsCostsOneClaimAndAnIdleClusterWritesNothing() {
         startAll((id, node) -> node);
-        writeAndWait(3);
-        assertThat(receivers).contains("n1", "n2", "n3");
-        receivers.clear();
-        cluster.pass(Duration.ofSeconds(10));
+        write(3);
+        long last = cluster.leader().status().lastIndex();
 
-        assertThat(receivers).isEmpty();
+        cluster.pass(Duration.ofSeconds(1));
+        assertThat(cluster.leader().status().lastIndex()).isEqualTo(last + 1);
+        cluster.pass(Duration.ofMinutes(10));
+        assertThat(cluster.leader().status().lastIndex()).isEqualTo(last + 1);
     }
 
     @Test
-    void anOlderMemberGetsNoMessagesWhileTheOthersAreCompared() {
-        startAll((id, node) -> OldLevels.upTo(id.equals("n3") ? 1 : 2, node.stateMachine(random(id))));
-        writeAndWait(3);
+    void belowFeatureLevel4NothingIsComparedOrWritten() {
+        startAll((id, node) -> (id.equals("n3") ? node.newestFeatures(3) : node).stateMachine(random(id)));
+        write(3);
+        long last = cluster.leader().status().lastIndex();
+        cluster.pass(SECONDS);
 
-        assertThat(receivers).doesNotContain("n3");
-        assertThat(reason("n1")).startsWith("n1 and n2 differ");
+        assertThat(cluster.leader().status().lastIndex()).isEqualTo(last);
+        assertThat(reports).isEmpty();
     }
 
     @Test
@@ -310,7 +273,6 @@ class DifferingReplicasTest {
                         : publishing("event")));
         writeAndWait(300);
 
-        assertThat(receivers).contains("n3");
         assertThat(reports).isEmpty();
     }
 
@@ -320,25 +282,8 @@ class DifferingReplicasTest {
         startAll((id, node) -> id.equals("n3") ? node.stateMachine(random(id)).config(off) : node);
         writeAndWait(300);
         lead("n3");
-        receivers.clear();
         writeAndWait(300);
 
         assertThat(reports).isEmpty();
-        assertThat(receivers).isEmpty();
-    }
-
-    static List<Throwable> refusals() {
-        return List.of(new UnsupportedOperationException(), new AssertionError(), new IncompatibleClassChangeError());
-    }
-
-    @ParameterizedTest
-    @MethodSource("refusals")
-    void aTransportThatCannotSendTheMessagesStopsNoNode(Throwable refusal) {
-        ofTransport = refusal;
-        startAll((id, node) -> node);
-        writeAndWait(3);
-
-        assertThat(receivers).isNotEmpty().hasSizeLessThanOrEqualTo(IDS.size());
-        assertThat(IDS).allMatch(id -> cluster.node(id).health().isReady());
     }
 }

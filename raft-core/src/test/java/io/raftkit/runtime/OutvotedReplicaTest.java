@@ -152,7 +152,10 @@ class OutvotedReplicaTest {
         assertThat(cluster.get(cluster.node("n3").rebuildState())).isEqualTo(wrong.index());
 
         assertAllHealthyWith("ab");
-        assertThat(cluster.node("n3").status()).isEqualTo(before);
+        assertThat(cluster.node("n3").status())
+                .usingRecursiveComparison()
+                .comparingOnlyFields("term", "leader", "firstIndex", "snapshotIndex")
+                .isEqualTo(before);
         restart("n3");
         assertAllHealthyWith("ab");
     }
@@ -183,7 +186,7 @@ class OutvotedReplicaTest {
                 "n3",
                 node -> node.members(IDS.stream().map(VirtualCluster::endpoint).toList())
                         .snapshots(store));
-        isLost = (sender, message) -> message instanceof Message.ChecksumsResponse; // equal states would end the mark
+        isLost = (sender, message) -> message instanceof Message.ForwardProposals; // equal states would end the mark
         cluster.pass(SECONDS);
         assertThat(health("n3").reason()).contains("'raftkit member rebuild n3'");
 
@@ -270,10 +273,7 @@ class OutvotedReplicaTest {
         assertThat(IDS).allMatch(id -> health(id).isReady());
         assertThat(health("n1").reason()).contains("n1 and n2 differ");
         assertThat(health("n2").reason())
-                .contains(
-                        isOnDisk
-                                ? "States on disk cannot be compared"
-                                : "[n1, n3] against [n2]; n3 got a peer's snapshot");
+                .contains(isOnDisk ? "Its state cannot be hashed" : "[n1, n3] against [n2]; n3 got a peer's snapshot");
     }
 
     private void reachNextRun() {

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkit.consensus.Message;
 import io.raftkit.fixtures.Holder;
 import io.raftkit.fixtures.VirtualCluster;
-import io.raftkit.model.Bytes;
+import io.raftkit.model.LogEntry;
 import io.raftkit.runtime.checksum.StateHash;
+import io.raftkit.runtime.evidence.Statement;
+import io.raftkit.runtime.evidence.Statements;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.typed.Codec;
 import io.raftkit.typed.Protocol;
@@ -106,19 +108,17 @@ class ReorderedStateTest {
                         .applicationVersion(version)
                         .stateMachine(PROTOCOL.stateMachine(shop))
                         .transport(cluster.losing(id, message -> {
-                            if (message instanceof Message.ChecksumsResponse report
-                                    && report.firstIndex() == 3
-                                    && report.lastIndex() == 0) {
-                                note(id, report.checksums().slice(25));
+                            if (message instanceof Message.AppendEntries append) {
+                                append.entries().forEach(this::note);
                             }
                             return false;
                         })));
     }
 
-    private void note(String sender, Bytes encoded) {
-        StateHash hash = StateHash.decode(encoded);
-        if (hash != null) {
-            sent.computeIfAbsent(hash.index(), any -> new HashMap<>()).put(sender, hash);
+    private void note(LogEntry entry) {
+        if (Statements.in(entry) instanceof Statement.Testimony testimony && testimony.hash() != null) {
+            sent.computeIfAbsent(testimony.round(), any -> new HashMap<>())
+                    .put(testimony.member().value(), testimony.hash());
         }
     }
 
@@ -147,8 +147,7 @@ class ReorderedStateTest {
 
         assertThat(sent.values()).anySatisfy(hashes -> {
             assertThat(hashes).containsOnlyKeys(IDS);
-            assertThat(hashes.values().stream().map(StateHash::strict).distinct())
-                    .hasSize(2);
+            assertThat(hashes.values().stream().map(StateHash::json).distinct()).hasSize(2);
             assertThat(hashes.values().stream()
                             .map(hash -> hash.unordered().parts())
                             .distinct())

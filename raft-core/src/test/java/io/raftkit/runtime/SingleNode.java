@@ -11,6 +11,7 @@ import io.raftkit.runtime.node.Bootstrap;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Outvoting;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -54,6 +55,7 @@ public final class SingleNode {
                 Bootstrap.AFTER_INIT,
                 false,
                 MemberPolicy.NONE,
-                Duration.ZERO);
+                Duration.ZERO,
+                Instant.MIN);
     }
 }

@@ -5,6 +5,7 @@ import io.raftkit.model.EntryType;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.server.setup.BadInputException;
+import io.raftkit.session.SessionRequest;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -51,7 +52,10 @@ final class RewindPoint {
             lastKept = entry;
         } else {
             firstLost = firstLost == null ? entry : firstLost;
-            lostRequests += entry.type() == EntryType.COMMAND || entry.type() == EntryType.SESSION ? 1 : 0;
+            lostRequests += entry.type() == EntryType.COMMAND
+                            || (entry.type() == EntryType.SESSION && !SessionRequest.isOfMember(entry.payload()))
+                    ? 1
+                    : 0;
         }
     }
 

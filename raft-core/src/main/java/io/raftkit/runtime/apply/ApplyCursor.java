@@ -79,6 +79,10 @@ final class ApplyCursor {
         return lastCommand;
     }
 
+    int fingerprint() {
+        return checksums.fingerprint();
+    }
+
     Levels levels() {
         return state.levels();
     }
@@ -109,6 +113,9 @@ final class ApplyCursor {
             configurationIndex = entry.index();
         }
         checksums.applied(entry.index());
+        if (state.disputes().settledTo() == entry.index()) {
+            checksums.restart();
+        }
         lastTerm = entry.term();
         lastTimestamp = entry.timestamp();
         lastApplied = entry.index();
@@ -141,6 +148,7 @@ final class ApplyCursor {
         lastApplied = snapshot.index();
         restOfBatch = List.of();
         beyondGap = null;
+        checksums.restored(lastApplied, state.storedChecksums());
     }
 
     /** Lets each commit and snapshot of the present state name the other end of a gap, until {@link #skipTo}. */

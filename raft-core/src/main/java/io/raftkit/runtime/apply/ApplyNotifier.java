@@ -2,7 +2,9 @@ package io.raftkit.runtime.apply;
 
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.Snapshot;
-import io.raftkit.runtime.checksum.RunChecksums;
+import io.raftkit.runtime.divergence.ReplicaComparison;
+import io.raftkit.runtime.evidence.Statement;
+import io.raftkit.runtime.evidence.Statements;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.request.PendingProposals;
 import io.raftkit.runtime.request.PendingReads;
@@ -12,6 +14,7 @@ import io.raftkit.runtime.session.SessionExpiry;
 import io.raftkit.runtime.snapshot.SnapshotTaker;
 import io.raftkit.runtime.snapshot.StateCommitter;
 import io.raftkit.runtime.snapshot.StateHasher;
+import io.raftkit.runtime.state.ConditionTracker;
 import io.raftkit.runtime.timer.LeaderTimers;
 import jakarta.inject.Inject;
 import java.util.List;
@@ -26,7 +29,9 @@ final class ApplyNotifier {
     private final LeaderTimers timers;
     private final LoggedRenewals renewals;
     private final SessionExpiry sessionExpiry;
-    private final RunChecksums checksums;
+    private final ReplayCheck replay;
+    private final ReplicaComparison comparison;
+    private final ConditionTracker condition;
     private final StateHasher hasher;
     private final StateCommitter committer;
     private final SnapshotTaker snapshotTaker;
@@ -42,7 +47,9 @@ final class ApplyNotifier {
             LeaderTimers timers,
             LoggedRenewals renewals,
             SessionExpiry sessionExpiry,
-            RunChecksums checksums,
+            ReplayCheck replay,
+            ReplicaComparison comparison,
+            ConditionTracker condition,
             StateHasher hasher,
             StateCommitter committer,
             SnapshotTaker snapshotTaker) {
@@ -53,7 +60,9 @@ final class ApplyNotifier {
         this.timers = timers;
         this.renewals = renewals;
         this.sessionExpiry = sessionExpiry;
-        this.checksums = checksums;
+        this.replay = replay;
+        this.comparison = comparison;
+        this.condition = condition;
         this.hasher = hasher;
         this.committer = committer;
         this.snapshotTaker = snapshotTaker;
@@ -64,29 +73,47 @@ final class ApplyNotifier {
     }
 
     void batchApplied(List<LogEntry> entries, long applyNanos) {
-        reads.applied(cursor.lastApplied());
-        events.deliver();
-        timers.applied(cursor.lastTerm());
+        Statement statement = Statements.in(entries.getLast());
+        comparison.stated(statement);
+        replay.applied(entries.getLast(), statement);
+        serve();
         renewals.applied(cursor.lastApplied());
         sessionExpiry.applied(proposals::expire);
-        hasher.applied();
         long bytes = LogEntry.sizeBytes(entries);
-        // Call the committer before the snapshot taker, which may ask it to commit the state.
+        // Call the committer first, because the comparison and the snapshot taker may ask it to commit the state.
         committer.applied(cursor.lastApplied(), bytes);
+        comparison.applied(statement);
         snapshotTaker.applied(entries, bytes, applyNanos, cursor::metadata);
         afterApplying.run();
     }
 
     void restored(Snapshot snapshot, long lastEvent) {
         proposals.skippedTo(cursor.lastApplied());
-        reads.applied(cursor.lastApplied());
-        events.restored(lastEvent);
-        timers.applied(cursor.lastTerm());
-        checksums.restored(cursor.lastApplied());
         hasher.restored();
+        events.restored(lastEvent);
+        comparison.restored();
+        committer.restored(snapshot);
+        replay.restored();
+        serve();
         renewals.applied(cursor.lastApplied());
         sessionExpiry.applied(proposals::expire);
-        committer.restored(snapshot);
         afterApplying.run();
+    }
+
+    /** Continues what has waited for the {@link ReplayCheck}. */
+    void replayConfirmed() {
+        serve();
+        committer.resume();
+        snapshotTaker.resume();
+    }
+
+    private void serve() {
+        if (condition.isConfirmed()) {
+            reads.applied(cursor.lastApplied());
+        }
+        events.deliver();
+        if (condition.isConfirmed()) {
+            timers.applied(cursor.lastTerm());
+        }
     }
 }

@@ -28,6 +28,7 @@ public final class StateReplacer {
     private final NodeLog log;
     private final ApplyCursor cursor;
     private final SnapshotRestorer restorer;
+    private final SnapshotRequests snapshots;
     private final RestoreRetry retry;
     private final Checkpoint checkpoint;
     private final ConditionTracker condition;
@@ -44,6 +45,7 @@ public final class StateReplacer {
             NodeLog log,
             ApplyCursor cursor,
             SnapshotRestorer restorer,
+            SnapshotRequests snapshots,
             RestoreRetry retry,
             Checkpoint checkpoint,
             ConditionTracker condition,
@@ -55,6 +57,7 @@ public final class StateReplacer {
         this.log = log;
         this.cursor = cursor;
         this.restorer = restorer;
+        this.snapshots = snapshots;
         this.retry = retry;
         this.checkpoint = checkpoint;
         this.condition = condition;
@@ -121,6 +124,19 @@ public final class StateReplacer {
         }
         hasTriedCheckpoint = true;
         return restorer.restoreCheckpoint(own, saved -> continueAfter(saved, checkpoint.lastEvent(), resume));
+    }
+
+    /**
+     * Replaces the state of a contradicted replay by the checkpoint of the same entry, and returns whether that was
+     * readable. A snapshot follows, because the log before it would contradict each later replay too.
+     */
+    boolean replaceByCheckpoint(Runnable resume) {
+        boolean isReplaced =
+                restorer.replaceByCheckpoint(saved -> continueAfter(saved, checkpoint.lastEvent(), resume));
+        if (isReplaced) {
+            var _ = snapshots.takeSnapshot();
+        }
+        return isReplaced;
     }
 
     /** Restores the received snapshot that has replaced the next entry in the log. */

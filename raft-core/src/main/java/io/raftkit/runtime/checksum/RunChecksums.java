@@ -6,6 +6,9 @@ import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.spi.StateMachine;
 import jakarta.inject.Inject;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
 import java.util.Objects;
 import java.util.zip.CRC32C;
 
@@ -17,8 +20,11 @@ import java.util.zip.CRC32C;
  * <pre>
  *   entries    1 .. 256 | 257 .. 300 .. 512 | 513 .. 768 | 769 .. 800
  *                         snapshot ^                          applied ^
- *   checksum   unknown    unknown             at(768)      at(800)
+ *   checksum   unknown               at(512)       at(768)      at(800)
  * </pre>
+ *
+ * <p>A snapshot stores its {@link Position} within a run. A version may change results, so the rest of that run is
+ * comparable only with the version that began it.
  *
  * <p>The length of a run and the arithmetic are part of the protocol: a change would be a false alarm in every upgrade.
  */
@@ -46,6 +52,30 @@ public final class RunChecksums {
     /** Odd, so that a multiplication loses no bits: 2^64 divided by the golden ratio. */
     private static final long MULTIPLIER = 0x9E37_79B9_7F4A_7C15L;
 
+    private static final int NO_VERSION = -1;
+
+    /**
+     * The running checksums after one entry.
+     *
+     * @param version the application version that has computed {@code sum}; negative if none has computed all of it
+     * @param total the checksum of the runs before, since the last {@link #restart}
+     */
+    public record Position(int version, long sum, long total, long lastChange) {
+        public static final Position NONE = new Position(NO_VERSION, 0, 0, 0);
+
+        public void writeTo(DataOutputStream target) throws IOException {
+            target.writeInt(version);
+            target.writeLong(sum);
+            target.writeLong(total);
+            target.writeLong(lastChange);
+        }
+
+        public static Position readFrom(DataInputStream source) throws IOException {
+            return new Position(source.readInt(), source.readLong(), source.readLong(), source.readLong());
+        }
+    }
+
+    private final int ownVersion;
     private final boolean isEnabled;
     private final CRC32C crc = new CRC32C();
 
@@ -57,24 +87,33 @@ public final class RunChecksums {
     /** For each of the latest entries, the checksum of its run up to it, in a ring. */
     private final LongRing entries;
 
-    /** The first index of the first run (block of {@link #RUN} entries) that this node applies from its start. */
-    private long firstWhole = 1;
+    private long firstKnown = 1;
 
+    /** The end of the run that {@link #otherVersion} has begun. */
+    private long otherUpTo;
+
+    private int otherVersion;
+    private long restoredIndex;
+    private long lastChange;
+    private long total;
     private long lastApplied;
-    private long ignoredUpTo;
     private long sum;
 
     @Inject
     RunChecksums(NodeSettings settings) {
-        this(settings.config().compareReplicas(), settings.limits().isShared() ? KEPT_RUNS_ON_HOST : KEPT_RUNS);
+        this(
+                settings.config().compareReplicas(),
+                settings.levels().application(),
+                settings.limits().isShared() ? KEPT_RUNS_ON_HOST : KEPT_RUNS);
     }
 
     /** Creates checksums that stay unknown unless they are enabled. */
     public RunChecksums(boolean isEnabled) {
-        this(isEnabled, KEPT_RUNS);
+        this(isEnabled, 0, KEPT_RUNS);
     }
 
-    private RunChecksums(boolean isEnabled, int keptRuns) {
+    private RunChecksums(boolean isEnabled, int ownVersion, int keptRuns) {
+        this.ownVersion = ownVersion;
         this.isEnabled = isEnabled;
         this.keptRuns = keptRuns;
         this.runs = new LongRing(keptRuns);
@@ -84,6 +123,11 @@ public final class RunChecksums {
     /** The first index of the run (block of {@link #RUN} entries) that contains {@code index}. */
     public static long startOfRun(long index) {
         return ((index - 1) & -RUN) + 1;
+    }
+
+    /** Records that the entry being applied calls the state machine. */
+    public void changes() {
+        lastChange = lastApplied + 1;
     }
 
     /** Adds the {@code comparedPart} of the current entry's result to the checksum. */
@@ -121,54 +165,88 @@ public final class RunChecksums {
         if (length > 0) {
             bytes.update(crc, from, length);
         }
-        mix((long) length << Integer.SIZE | crc.getValue());
+        sum = mix(sum, (long) length << Integer.SIZE | crc.getValue());
     }
 
-    private void mix(long word) {
-        long product = (sum ^ word) * MULTIPLIER;
-        sum = (product ^ (product >>> Integer.SIZE)) + 1;
+    private static long mix(long checksum, long word) {
+        long product = (checksum ^ word) * MULTIPLIER;
+        return (product ^ (product >>> Integer.SIZE)) + 1;
     }
 
     /** Records the checksum up to the entry at {@code index}. Called after each applied entry, of any type. */
     public void applied(long index) {
+        lastApplied = index;
         if (!isEnabled) {
             return;
         }
-        mix(index);
-        lastApplied = index;
+        sum = mix(sum, index);
         entries.put(index, sum | 1);
         if ((index & (RUN - 1)) == 0) {
             runs.put(index / RUN, sum | 1);
+            total = mix(total, sum);
             sum = 0;
         }
     }
 
-    /** Discards all checksums and continues after {@code index}, as when a snapshot has replaced the state. */
-    public void restored(long index) {
-        firstWhole = startOfRun(index + RUN);
-        lastApplied = index;
+    /** Lets no earlier entry count in later checksums. All members do that after the same entry. */
+    public void restart() {
         sum = 0;
-        runs.clear();
-        entries.clear();
+        total = 0;
+        firstKnown = Math.min(firstKnown, lastApplied + 1);
+        otherUpTo = Math.min(otherUpTo, lastApplied);
     }
 
-    /** Treats the checksums up to {@code index} as unknown, because the state there was found equal or was accepted. */
-    public void ignoreUpTo(long index) {
-        ignoredUpTo = index;
+    public Position position() {
+        boolean isMixed = lastApplied < otherUpTo && lastChange > restoredIndex;
+        int version = lastApplied < otherUpTo ? otherVersion : ownVersion;
+        return new Position(isEnabled && !isMixed ? version : NO_VERSION, sum, total, lastChange);
+    }
+
+    /** Discards all checksums and continues after {@code index}, as when a snapshot has replaced the state. */
+    public void restored(long index, Position stored) {
+        boolean isOwn = stored.version() == ownVersion || (stored.version() >= 0 && stored.sum() == 0);
+        firstKnown = index + 1;
+        otherUpTo = isOwn ? 0 : startOfRun(index + RUN) - 1;
+        otherVersion = stored.version();
+        restoredIndex = index;
+        lastApplied = index;
+        lastChange = stored.lastChange();
+        sum = stored.sum();
+        total = stored.total();
+        runs.clear();
+        entries.clear();
     }
 
     public long lastApplied() {
         return lastApplied;
     }
 
-    /** The first entry of the oldest run whose checksum is known, or will be. */
+    /** The last entry that has called the state machine. */
+    public long lastChange() {
+        return lastChange;
+    }
+
+    /** A checksum of all entries since the last {@link #restart}, for a checkpoint; 0 if it is unknown. */
+    public int fingerprint() {
+        return isEnabled ? (int) mix(total, sum) | 1 : 0;
+    }
+
+    /** The first entry whose checksum is known, or will be. */
     public long firstKnown() {
-        return Math.max(firstWhole, startOfRun(lastApplied + 1) - (long) keptRuns * RUN);
+        return Math.max(firstKnown, startOfRun(lastApplied + 1) - (long) keptRuns * RUN);
     }
 
     /** The checksum of the entries from the start of a run up to {@code index}, or {@link #UNKNOWN}. */
     public long at(long index) {
-        if (!isEnabled || index < firstKnown() || index <= ignoredUpTo || index > lastApplied) {
+        return at(index, ownVersion);
+    }
+
+    /** Like {@link #at(long)}, to compare with the checksum of a member that runs this application version. */
+    public long at(long index, int version) {
+        if (!isEnabled
+                || index < firstKnown()
+                || index > lastApplied
+                || (index <= otherUpTo && version != otherVersion)) {
             return UNKNOWN;
         }
         if (index % RUN == 0) {

@@ -6,10 +6,11 @@ import io.raftkit.spi.StateRows;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -74,12 +75,16 @@ public record StateDigest(Kind kind, int parts, long size, long sum) {
     }
 
     static final class ByteSum extends OutputStream {
-        /** The first two bytes of Java's serialization, gzip, zlib at its four levels, zip, zstd and LZ4. */
-        private static final Set<Integer> OPAQUE =
-                Set.of(0xaced, 0x1f8b, 0x7801, 0x785e, 0x789c, 0x78da, 0x504b, 0x28b5, 0x0422);
+        /** The signatures of Java's serialization, gzip with deflate, zip, zstd and LZ4. */
+        private static final Pattern OPAQUE = Pattern.compile("(..){0,14}(aced0005|1f8b08|504b0304|28b52ffd|04224d18"
+                // zlib at its four levels, with a first block that is compressed or the only one
+                + "|78(01|5e|9c|da)(.[2-5a-d]|01)(..){5})");
 
         /** How many leading bytes are searched for those signatures, which may follow an application's header. */
         private static final int HEADER_BYTES = 16;
+
+        /** zlib needs eight bytes to be recognized, which is the length of its shortest stream. */
+        private static final int SEARCHED_BYTES = HEADER_BYTES + 6;
 
         /** The summand of each unsigned byte. */
         private static final long[] MIXED =
@@ -88,7 +93,7 @@ public record StateDigest(Kind kind, int parts, long size, long sum) {
         private long start;
         private long size;
         private long sum;
-        private int lastTwo;
+        private final StringBuilder header = new StringBuilder();
         private boolean isCompressed;
 
         /** How many of the five steps of {@code \d \. \d+ E [-\d]} the last bytes match. */
@@ -98,6 +103,7 @@ public record StateDigest(Kind kind, int parts, long size, long sum) {
 
         void beginPart() {
             start = size;
+            header.setLength(0);
         }
 
         boolean isPartEmpty() {
@@ -114,9 +120,9 @@ public record StateDigest(Kind kind, int parts, long size, long sum) {
 
         @Override
         public void write(int value) {
-            if (size++ - start < HEADER_BYTES) {
-                lastTwo = ((lastTwo & 0xff) << Byte.SIZE) | (value & 0xff);
-                isCompressed |= OPAQUE.contains(lastTwo);
+            if (size++ - start < SEARCHED_BYTES) {
+                isCompressed |= OPAQUE.matcher(HexFormat.of().toHexDigits(header, (byte) value))
+                        .lookingAt();
             }
             sum += mix((byte) value);
             findExponent((byte) value);
@@ -126,7 +132,7 @@ public record StateDigest(Kind kind, int parts, long size, long sum) {
         public void write(byte[] bytes, int from, int length) {
             int end = Objects.checkFromIndexSize(from, length, bytes.length) + length;
             int at = from;
-            while (at < end && size - start < HEADER_BYTES) {
+            while (at < end && size - start < SEARCHED_BYTES) {
                 write(bytes[at++]);
             }
             size += end - at;

@@ -4,6 +4,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.shapes.DescribedState;
 import io.raftkit.shapes.StrictStreams;
 import io.raftkit.spi.StateMachine.Capture;
+import io.raftkit.spi.StateRows;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -30,13 +31,10 @@ import org.jspecify.annotations.Nullable;
  * @param whole like {@code strict}, but a capture that is only a declared state counts by its value
  * @param jdk the version of the JDK that wrote the captures; 0 if one is compressed
  */
-public record StateHash(long index, long strict, StateDigest unordered, long json, long declared, long whole, int jdk) {
+public record StateHash(long strict, StateDigest unordered, long json, long declared, long whole, int jdk) {
     public static final long NONE = 0;
 
-    /** Where {@code unordered} ends in the encoding. */
-    private static final int END_OF_DIGEST = 3 * Long.BYTES + StateDigest.BYTES;
-
-    public static final int BYTES = END_OF_DIGEST + 3 * Long.BYTES + Integer.BYTES;
+    private static final int BYTES = StateDigest.BYTES + 4 * Long.BYTES + Integer.BYTES;
 
     /** Computes one {@link StateHash} from the captures of one or more state machines, which are added in order. */
     public static final class Builder {
@@ -46,6 +44,11 @@ public record StateHash(long index, long strict, StateDigest unordered, long jso
         private static final class Concatenation {
             MessageDigest digest = sha256();
             boolean isEmpty = true;
+
+            void add(byte[] bytes) {
+                digest.update(bytes);
+                isEmpty = false;
+            }
         }
 
         private final Concatenation strict = new Concatenation();
@@ -54,8 +57,8 @@ public record StateHash(long index, long strict, StateDigest unordered, long jso
         private final List<Long> undeclared = new ArrayList<>();
         private final StateDigest.ByteSum unordered = new StateDigest.ByteSum();
         private final IntConsumer throttle;
-        private int parts;
         private boolean hasEmptyPart;
+        private boolean hasRows;
 
         /**
          * Creates a builder that passes the length of each hashed block of bytes to {@code throttle}, which may sleep.
@@ -93,7 +96,6 @@ public record StateHash(long index, long strict, StateDigest unordered, long jso
         }
 
         private long addPart(Capture capture, Concatenation... totals) throws IOException {
-            parts++;
             unordered.beginPart();
             long hash = write(capture, unordered, totals);
             undeclared.add(hash);
@@ -136,15 +138,43 @@ public record StateHash(long index, long strict, StateDigest unordered, long jso
             return shorten(digest);
         }
 
-        /** The hashes of the state at {@code index}. {@code schemas} is the hash of the declared states' schemas. */
-        public StateHash build(long index, int schemas) {
+        /**
+         * Adds the rows of a state on disk, in any order. Canonical rows count like a declared state, and others only
+         * prove that states are equal.
+         */
+        public void addRows(StateRows.Frozen rows) throws IOException {
+            MessageDigest digest = sha256();
+            long[] sum = new long[1];
+            boolean isCanonical = rows.list((key, value) -> {
+                throttle.accept(key.length() + value.length());
+                digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(0, key.length()));
+                digest.update(key.asByteBuffer());
+                digest.update(value.asByteBuffer());
+                sum[0] += shorten(digest);
+            });
+            byte[] hash = ByteBuffer.allocate(Long.BYTES).putLong(sum[0]).array();
+            strict.add(hash);
+            hasRows = true;
+            if (isCanonical) {
+                json.add(hash);
+            }
+            (isCanonical ? values : undeclared).add(sum[0]);
+        }
+
+        /**
+         * The hashes of all that was added.
+         *
+         * @param parts the number of state machines, plus the hash of the declared states' schemas
+         */
+        public StateHash build(int parts) {
+            boolean isWhole = !hasEmptyPart && !strict.isEmpty;
+            StateDigest digest = unordered.digest(parts);
             return new StateHash(
-                    index,
-                    hasEmptyPart ? NONE : shorten(strict.digest),
-                    unordered.digest(parts + schemas),
+                    isWhole ? shorten(strict.digest) : NONE,
+                    hasRows || strict.isEmpty ? new StateDigest(StateDigest.Kind.ROWS, parts, 0, 0) : digest,
                     values.isEmpty() ? NONE : shorten(json.digest),
                     values.isEmpty() ? NONE : combine(values),
-                    hasEmptyPart ? NONE : combine(List.of(combine(values), combine(undeclared))),
+                    isWhole ? combine(List.of(combine(values), combine(undeclared))) : NONE,
                     unordered.isCompressed() ? 0 : Runtime.version().feature());
         }
 
@@ -188,7 +218,7 @@ public record StateHash(long index, long strict, StateDigest unordered, long jso
 
     /** Whether the declared states are proven equal. */
     public boolean hasSameDeclaredStates(StateHash other) {
-        return json == other.json || declared == other.declared;
+        return json != NONE && (json == other.json || declared == other.declared);
     }
 
     /**
@@ -215,23 +245,24 @@ public record StateHash(long index, long strict, StateDigest unordered, long jso
         return unordered.kind() == StateDigest.Kind.CAPTURE;
     }
 
-    public void writeTo(ByteBuffer target) {
-        // The third place is unused, and stays for the layout that peers read.
-        unordered.encode().writeTo(target.putLong(index).putLong(strict).putLong(NONE));
-        target.putLong(json).putLong(declared).putLong(whole).putInt(jdk);
+    public Bytes encode() {
+        ByteBuffer target = ByteBuffer.allocate(BYTES);
+        unordered.encode().writeTo(target);
+        return Bytes.wrap(target.putLong(strict)
+                .putLong(json)
+                .putLong(declared)
+                .putLong(whole)
+                .putInt(jdk)
+                .array());
     }
 
-    /** Null if the bytes begin with no hash that this version can read. */
+    /** Null if the bytes are no hash. */
     public static @Nullable StateHash decode(Bytes bytes) {
-        StateDigest unordered = bytes.length() < BYTES
-                ? null
-                : StateDigest.decode(bytes.slice(0, END_OF_DIGEST).slice(3 * Long.BYTES));
+        StateDigest unordered = bytes.length() == BYTES ? StateDigest.decode(bytes.slice(0, StateDigest.BYTES)) : null;
         if (unordered == null) {
             return null;
         }
-        long index = bytes.longAt(0);
-        long strict = bytes.longAt(8);
-        Bytes rest = bytes.slice(END_OF_DIGEST);
-        return new StateHash(index, strict, unordered, rest.longAt(0), rest.longAt(8), rest.longAt(16), rest.intAt(24));
+        ByteBuffer rest = bytes.slice(StateDigest.BYTES).asByteBuffer();
+        return new StateHash(rest.getLong(), unordered, rest.getLong(), rest.getLong(), rest.getLong(), rest.getInt());
     }
 }

@@ -2,411 +2,353 @@ package io.raftkit.runtime.divergence;
 
 import static io.raftkit.runtime.checksum.RunChecksums.RUN;
 
-import io.raftkit.consensus.Input;
-import io.raftkit.consensus.Message.ChecksumsResponse;
-import io.raftkit.consensus.Message.RequestChecksums;
-import io.raftkit.consensus.RaftCore;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Levels;
-import io.raftkit.model.NodeId;
 import io.raftkit.model.ReplicaDifference;
 import io.raftkit.phrases.Log;
 import io.raftkit.runtime.checksum.RunChecksums;
-import io.raftkit.runtime.checksum.StateDigest;
-import io.raftkit.runtime.divergence.LeaderComparison.Reach;
-import io.raftkit.runtime.node.EventReporter;
-import io.raftkit.runtime.node.Inbox;
-import io.raftkit.runtime.node.Lifecycle;
+import io.raftkit.runtime.evidence.Disputes;
+import io.raftkit.runtime.evidence.Standing;
+import io.raftkit.runtime.evidence.Statement;
+import io.raftkit.runtime.evidence.Statement.Claim;
+import io.raftkit.runtime.evidence.Statement.Dispute;
+import io.raftkit.runtime.evidence.Statements;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
-import io.raftkit.runtime.snapshot.StateHasher;
+import io.raftkit.runtime.node.PreStartServices;
+import io.raftkit.runtime.request.PendingProposals;
+import io.raftkit.runtime.request.PendingReads;
+import io.raftkit.runtime.session.ReplicatedState;
 import io.raftkit.runtime.state.ConditionTracker;
 import io.raftkit.runtime.state.Divergence;
 import io.raftkit.spi.EventLoop;
 import jakarta.inject.Inject;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the {@link RunChecksums} of the members (ADR 0031): answers the leader, and lets a {@link LeaderComparison}
- * ask while this node leads. All of that runs on the apply loop, so that the checksums need no lock.
+ * Makes this node's {@link Statement}s, and reports what follows from those of all members (ADR 0031). On the apply loop,
+ * unless stated.
  *
- * <p>A node that was found to differ reports that to each later leader, and {@link Suspicion} decides what follows.
+ * <p>Each step compares what the node has to say with the {@link Disputes}, and proposes the first thing that they lack.
+ * So a lost statement is made again, and a node that has nothing to say sets no timer.
  */
 @NodeScope
 public final class ReplicaComparison {
-    /** The most checksums in a message: 2 KiB, which fits into the smallest frame. */
-    static final int MAX_RUNS = 256;
-
     private static final Log LOG = Log.of(ReplicaComparison.class);
+    private static final int HEARTBEATS_PER_STEP = 5;
 
-    private static final int HEARTBEATS_PER_ROUND = 5;
-
-    /** The most messages that wait for the apply loop. Further ones are dropped: the next round repeats them. */
-    private static final int MAX_WAITING = 64;
+    /** The most checksums in a claim: 2 KiB, which fits into the smallest frame. */
+    private static final int MAX_RUNS = 256;
 
     private final NodeSettings settings;
+    private final ReplicatedState state;
     private final RunChecksums checksums;
-    private final InitialStateComparison firstStates;
-    private final Peers peers;
-    private final EventReporter reporter;
-    private final ConditionTracker condition;
-    private final Suspicion suspicion;
+    private final Rounds rounds;
+    private final Witness witness;
+    private final OwnVerdict verdict;
+    private final FirstStates firstStates;
     private final UpgradeCheck upgrade;
-    private final StateSurvey survey;
-    private final StateHasher hasher;
-    private final Inbox inbox;
-    private final Lifecycle lifecycle;
+    private final ConditionTracker condition;
+    private final PendingProposals proposals;
+    private final PendingReads reads;
+    private final Peers peers;
+    private final PreStartServices node;
     private final EventLoop apply;
-    private final LeaderComparison asLeader;
-    private final Reminders reminders;
-    private final long roundNanos;
-    private final AtomicInteger waiting = new AtomicInteger();
-    private final AtomicBoolean isRoundWaiting = new AtomicBoolean();
+    private final Runnable step = this::step;
 
-    /** When the last round was due. Used on the raft loop. */
-    private long roundAt;
+    /** The reported differences of all members, by the log. */
+    private volatile List<ReplicaDifference> logged = List.of();
 
-    private volatile Map<NodeId, Reach> followers = Map.of();
-
-    private volatile List<ReplicaDifference> ofFollowers = List.of();
-    private volatile boolean hasFailed;
-
-    private boolean isStepPending;
-
-    /** This node's own divergence as it was last sent to the other members; null for none. */
-    private @Nullable ReplicaDifference announced;
+    private boolean hasReplayed;
+    private boolean hasCaughtUp;
+    private boolean isAsking;
+    private boolean isTimerSet;
+    private boolean isClaimDue;
+    private long changeAtLastTimer;
+    private long seenRound = -1;
+    private long seenReplacements;
 
     @Inject
     ReplicaComparison(
             NodeSettings settings,
+            ReplicatedState state,
             RunChecksums checksums,
-            InitialStateComparison firstStates,
-            Peers peers,
-            EventReporter reporter,
-            ConditionTracker condition,
-            Suspicion suspicion,
+            Rounds rounds,
+            Witness witness,
+            OwnVerdict verdict,
+            FirstStates firstStates,
             UpgradeCheck upgrade,
-            StateSurvey survey,
-            StateHasher hasher,
-            Inbox inbox,
-            Lifecycle lifecycle,
+            ConditionTracker condition,
+            PendingProposals proposals,
+            PendingReads reads,
+            Peers peers,
+            PreStartServices node,
             NodeLoops loops) {
         this.settings = settings;
+        this.state = state;
         this.checksums = checksums;
+        this.rounds = rounds;
+        this.witness = witness;
+        this.verdict = verdict;
         this.firstStates = firstStates;
-        this.peers = peers;
-        this.reporter = reporter;
-        this.condition = condition;
-        this.suspicion = suspicion;
         this.upgrade = upgrade;
-        this.survey = survey;
-        this.hasher = hasher;
-        this.inbox = inbox;
-        this.lifecycle = lifecycle;
+        this.condition = condition;
+        this.proposals = proposals;
+        this.reads = reads;
+        this.peers = peers;
+        this.node = node;
         this.apply = loops.apply();
-        this.asLeader = new LeaderComparison(settings, checksums, new Host());
-        this.reminders = new Reminders(settings.self(), peers);
-        this.roundNanos = settings.config().heartbeatInterval().toNanos() * HEARTBEATS_PER_ROUND;
-        this.roundAt = loops.raft().nanoTime();
     }
 
     /**
-     * The divergences of this node and, while it leads, of its followers, except those that are only suspected. From
+     * The differences of this node and, while it leads, of the other members, except those that are only suspected. From
      * any thread.
      */
     public List<ReplicaDifference> differences() {
-        List<ReplicaDifference> all = new ArrayList<>();
-        ReplicaDifference own = ownDifference();
-        if (own != null && Divergence.isReported(own)) {
-            all.add(own);
-        }
-        all.addAll(ofFollowers);
-        all.addAll(firstStates.differences());
-        return List.copyOf(all);
+        Stream<ReplicaDifference> own = Stream.ofNullable(condition.now().divergence())
+                .filter(Divergence::isReported)
+                .map(Divergence::difference);
+        Stream<ReplicaDifference> others = Stream.concat(logged.stream(), firstStates.differences().stream())
+                .filter(each -> isLeader() && !each.node().equals(settings.self()));
+        return Stream.concat(own, others).toList();
     }
 
-    /** Starts a round of checksum requests to the followers if one is due. On the raft loop, after each tick. */
-    public void tick(RaftCore core, long now) {
-        if (!takesPart() || now - roundAt < roundNanos) {
+    /** Whether this upgraded node has yet to compare its state with those of the active version. From any thread. */
+    public boolean delaysReadiness() {
+        return upgrade.delaysReadiness();
+    }
+
+    /** Whether this node has applied all that was committed at some time since its start. */
+    public boolean hasCaughtUp() {
+        return hasCaughtUp;
+    }
+
+    public boolean doFirstStatesDiffer() {
+        return firstStates.doDiffer();
+    }
+
+    /** The entries that an earlier process may have applied are behind this node, and their results stand. */
+    public void replayed(boolean hasContradictedClaims) {
+        hasReplayed = true;
+        if (hasContradictedClaims) {
+            rounds.contradictedClaims();
+        }
+        follow();
+        step();
+    }
+
+    /** Called after each batch, with the statement in its last entry, before any read sees the new state. */
+    public void stated(@Nullable Statement statement) {
+        switch (statement) {
+            case Claim claim -> rounds.claimed(claim, hasCaughtUp);
+            case Dispute dispute
+            when hasOpened() -> {
+                witness.opened(dispute.mismatch());
+                rounds.opened(dispute, hasCaughtUp);
+            }
+            case Statement.Notice _ -> rounds.forget();
+            case null, default -> {}
+        }
+        if (statement != null || state.disputes().round() != seenRound) {
+            follow();
+        }
+    }
+
+    /** Whether the last applied entry has opened a round. */
+    private boolean hasOpened() {
+        return state.disputes().round() == checksums.lastApplied();
+    }
+
+    /** Called after {@link #stated}, once a state on disk can be committed with the batch. */
+    public void applied(@Nullable Statement statement) {
+        if (statement instanceof Dispute dispute && hasOpened() && hasCaughtUp && takesPart()) {
+            witness.join(dispute.wantsHashes(), step);
+        }
+        if (statement != null || state.disputes().round() != seenRound) {
+            step();
+        } else if (!isTimerSet) {
+            setTimerIfNeeded();
+        }
+    }
+
+    /** A snapshot or a checkpoint has replaced the state. */
+    public void restored() {
+        witness.leave();
+        rounds.forget();
+        if (condition.replacements() != seenReplacements) {
+            seenReplacements = condition.replacements();
+            verdict.replaced();
+        }
+        follow();
+        step();
+    }
+
+    private void follow() {
+        Configuration members = state.configuration();
+        if (!hasReplayed || members == null || !isActive(members)) {
             return;
         }
-        roundAt = now;
-        List<RaftCore.Replica> replicas = core.followers();
-        if (replicas.isEmpty() && followers.isEmpty()) {
-            return;
-        }
-        int inUse = core.status(0).configuration().levels().features();
-        Map<NodeId, Reach> present = new LinkedHashMap<>();
-        replicas.forEach(replica -> present.put(replica.id(), reach(replica, inUse)));
-        followers = present;
-        if (isRoundWaiting.compareAndSet(false, true)) {
-            execute(() -> {
-                isRoundWaiting.set(false);
-                asLeader.round(followers);
-                firstStates.round(followers);
-            });
-        }
+        verdict.follow();
+        List<ReplicaDifference> before = logged;
+        logged = state.disputes().open().stream()
+                .filter(each -> !each.isSuspected())
+                .map(Standing::divergence)
+                .flatMap(Stream::ofNullable)
+                .map(Divergence::difference)
+                .toList();
+        logged.stream()
+                .filter(each -> hasCaughtUp && (isLeader() || each.node().equals(settings.self())))
+                .filter(each -> before.stream().noneMatch(known -> known.node().equals(each.node())))
+                .forEach(node.reporter()::replicaDiffers);
+    }
+
+    private boolean isActive(Configuration members) {
+        return members.levels().features() >= Levels.EVIDENCE && verdict.isMemberOf(members);
     }
 
     private boolean takesPart() {
-        return settings.config().compareReplicas() && settings.levels().features() >= Levels.REVISED_RULES;
+        return settings.config().compareReplicas();
     }
 
-    /**
-     * Whether a follower can be asked for checksums. Below {@link Levels#REVISED_RULES}, replicas are not
-     * compared.
-     */
-    private Reach reach(RaftCore.Replica follower, int featuresInUse) {
-        if (Math.max(featuresInUse, follower.levels().features()) < Levels.REVISED_RULES) {
-            return Reach.NEVER;
-        }
-        return follower.silentNanos() < roundNanos ? Reach.NOW : Reach.LATER;
-    }
-
-    /**
-     * Answers a request for checksums from the leader, or from a member that holds a {@link DivergenceVote}. From any
-     * thread.
-     */
-    public void onRequest(NodeId from, RequestChecksums request) {
-        offer(() -> {
-            ReplicaDifference recalled = reminders.onRequest(from, request);
-            ReplicaDifference told = recalled != null && condition.mayHaveForgotten() ? recalled : request.difference();
-            if (told != null && takesPart() && told.node().equals(settings.self()) && suspicion.begin(told)) {
-                reporter.replicasDiffer(List.of(told));
-            }
-            if (!request.equals(InitialStateComparison.REQUEST) || !takesPart()) {
-                peers.send(from, answer(request));
-            } else if (checksums.lastApplied() > 0) { // until then, a snapshot may replace the initial state
-                firstStates.answer(from);
-            }
-        });
-    }
-
-    private ChecksumsResponse answer(RequestChecksums request) {
-        int version = settings.levels().application();
-        ReplicaDifference own = ownDifference();
-        long first = request.firstIndex();
-        long last = request.lastIndex();
-
-        if ((DivergenceVote.asksToConfirm(request) && !suspicion.mayConfirm()) || last < first || !takesPart()) {
-            return new ChecksumsResponse(first, last, Bytes.EMPTY, version, own);
-        }
-        if (checksums.lastApplied() < last) {
-            // only complete runs of RUN entries
-            last = Math.max(first, RunChecksums.startOfRun(checksums.lastApplied() + 1)) - 1;
-        }
-        last = first - 1 + Math.min(last - (first - 1), (long) MAX_RUNS * RUN);
-        ByteBuffer runs = ByteBuffer.allocate((int) ((last - first + RUN) / RUN) * Long.BYTES);
-        for (long end = first - 1 + RUN; runs.hasRemaining(); end += RUN) {
-            runs.putLong(checksums.at(Math.min(end, last)));
-        }
-        return new ChecksumsResponse(first, last, Bytes.wrap(runs.array()), version, own);
-    }
-
-    /** Takes another member's response, or its request for a hash. From any thread. */
-    public void onResponse(NodeId from, ChecksumsResponse response) {
-        HashReport report = HashReport.in(response);
-        if (report != null) {
-            offer(() -> {
-                reminders.onResponse(from, response);
-                survey.onReport(from, report);
-            });
-        } else if (InitialStateComparison.isAnswer(response)) {
-            offer(() -> {
-                suspicion.onFirstState(from, StateDigest.decode(response.checksums()));
-                if (followers.containsKey(from)) {
-                    firstStates.onResponse(from, response);
-                }
-            });
-        } else if (response.runs() <= MAX_RUNS) {
-            offer(() -> {
-                reminders.onResponse(from, response);
-                suspicion.onChecksum(from, response, asLeader.checksum(response, 0));
-                asLeader.onResponse(from, response);
-            });
-        }
-    }
-
-    /** Resumes a divergence check from before the restart, and starts the check of a new application version. */
-    public void start() {
-        if (suspicion.isOpen() || upgrade.isOpen()) {
-            execute(() -> {});
-        }
-    }
-
-    /**
-     * Whether this upgraded node is not ready until it has compared its state with members on the active version. From
-     * any thread.
-     */
-    public boolean delaysReadiness() {
-        return !hasFailed && upgrade.delaysReadiness();
+    private boolean isLeader() {
+        return node.availability().isLeader();
     }
 
     private void step() {
-        suspicion.step();
-        long earliest =
-                Math.max(Math.max(suspicion.entryToSurvey(), upgrade.step()), firstStates.needsSurvey() ? 1 : 0);
-        Evidence found = earliest == 0 ? null : survey.step(earliest).orElse(null);
-        if (found == null) {
-            stepAfter(earliest == 0 || survey.isBackingOff() ? HEARTBEATS_PER_ROUND : StateSurvey.HEARTBEATS_PER_STEP);
+        Configuration members = state.configuration();
+        seenRound = state.disputes().round();
+        if (hasReplayed && members != null && isActive(members) && condition.isConfirmed()) {
+            if (hasCaughtUp) {
+                condition.retrySaving();
+                upgrade.update(state.disputes(), members);
+                firstStates.update(isLeader(), step);
+            }
+            if (!isAsking && node.availability().leader() != null) {
+                speak(members);
+            }
+        }
+        setTimerIfNeeded();
+    }
+
+    private void speak(Configuration members) {
+        if (!hasCaughtUp) {
+            ask(reads::catchUp, () -> hasCaughtUp = true);
             return;
         }
-        Runnable conclude = () -> execute(() -> {
-            // Run the upgrade check first: it can prove a difference that Suspicion would leave undecided.
-            upgrade.surveyed(found);
-            suspicion.surveyed(found);
-            firstStates.surveyed(found, hasher);
-            stepAfter(HEARTBEATS_PER_ROUND);
-        });
-        boolean mayBeOutvoted = suspicion.dependsOnRepeatable(found);
-        if (mayBeOutvoted || firstStates.dependsOnRepeatable(found)) {
-            hasher.checkRepeatable(mayBeOutvoted, conclude);
-        } else {
-            conclude.run();
+        Statement statement = verdict.notice();
+        if (statement == null && takesPart()) {
+            statement = witness.testimony(members, step);
+            statement = statement != null ? statement : claim();
+            statement = statement != null ? statement : firstStates.statement(isLeader());
+            statement = statement != null ? statement : rounds.dispute(members, isLeader());
+        }
+        if (statement != null) {
+            var request = Statements.request(statement);
+            ask(() -> proposals.submit(request).thenCompose(done -> reads.awaitApplied(done.index())), () -> {});
         }
     }
 
-    private void stepAfter(int heartbeats) {
+    /** Runs one request at a time. After a failure, whose cause shows in health and risks, the timer tries again. */
+    private void ask(Supplier<CompletableFuture<?>> request, Runnable done) {
+        isAsking = true;
+        var _ = CompletableFuture.completedFuture(this)
+                .thenCompose(_ -> request.get())
+                .whenComplete((_, failure) -> later(failure == null ? 0 : HEARTBEATS_PER_STEP, () -> {
+                    isAsking = false;
+                    if (failure == null) {
+                        done.run();
+                    }
+                    step();
+                }));
+    }
+
+    /** The claim that is due; null if none is. It covers no more than its own entry, so it causes no further one. */
+    private @Nullable Claim claim() {
+        if (!isClaimDue || !hasToClaim()) {
+            return null;
+        }
+        long first = Math.max(state.disputes().claimedTo() + 1, checksums.firstKnown());
+        long start = RunChecksums.startOfRun(first);
+        int runs = Math.clamp(peers.maxPayloadBytes() / (2 * Long.BYTES), 1, MAX_RUNS);
+        long last = Math.min(checksums.lastApplied(), start - 1 + (long) runs * RUN);
+        isClaimDue = last < checksums.lastApplied();
+        ByteBuffer sums = ByteBuffer.allocate((int) ((last - start) / RUN + 1) * Long.BYTES);
+        for (long end = start - 1 + RUN; sums.hasRemaining(); end += RUN) {
+            sums.putLong(checksums.at(Math.min(end, last)));
+        }
+        return new Claim(settings.self(), settings.levels().application(), first, last, Bytes.wrap(sums.array()));
+    }
+
+    private boolean hasToClaim() {
+        return isLeader()
+                && checksums.lastChange() > state.disputes().claimedTo()
+                && checksums.at(checksums.lastApplied()) != RunChecksums.UNKNOWN
+                && condition.report().isEmpty();
+    }
+
+    private void setTimerIfNeeded() {
+        Configuration members = state.configuration();
+        if (isTimerSet || !hasReplayed || members == null || members.levels().features() < Levels.EVIDENCE) {
+            return;
+        }
+        boolean hasPlans = !hasCaughtUp
+                || verdict.notice() != null
+                || condition.hasUnsavedMarker()
+                || (takesPart()
+                        && (hasToClaim()
+                                || witness.hasMoreToSay()
+                                || rounds.hasPlans(isLeader())
+                                || upgrade.delaysReadiness()
+                                || firstStates.hasPlans(isLeader())));
+        if (hasPlans && isActive(members)) {
+            isTimerSet = true;
+            changeAtLastTimer = checksums.lastChange();
+            later(HEARTBEATS_PER_STEP, this::onTimer);
+        }
+    }
+
+    /** A group of a host claims once per run, and when it becomes quiet: all groups together could fill the log. */
+    private void onTimer() {
+        isTimerSet = false;
+        isClaimDue = !settings.limits().isShared()
+                || checksums.lastChange() == changeAtLastTimer
+                || checksums.lastChange() - state.disputes().claimedTo() >= RUN;
+        step();
+    }
+
+    private void later(int heartbeats, Runnable task) {
         apply.schedule(
                 heartbeats * settings.config().heartbeatInterval().toNanos(),
-                () -> execute(() -> isStepPending = false));
+                node.lifecycle().guard(task));
     }
 
-    /**
-     * Tells all members when this node's recorded divergence changes, because the leader of a quiet (idle) group does
-     * not poll.
-     */
-    private void announce() {
-        ReplicaDifference own = ownDifference();
-        if (!Objects.equals(own, announced) && peers.features() >= Levels.REVISED_RULES) {
-            announced = own;
-            inbox.offer(
-                    new Input.HostChanged(settings.self())); // wakes a quiet group, whose leader or version may change
-
-            peers.members().forEach(member -> peers.send(member, answer(new RequestChecksums(1, 0, null))));
-        }
-    }
-
-    private @Nullable ReplicaDifference ownDifference() {
-        Divergence own = condition.now().divergence();
-        return own == null ? null : own.toSend();
-    }
-
-    /**
-     * See {@code RaftNode.acceptState}. Forgets the checksums, which would show the same difference. From any thread.
-     */
+    /** See {@code RaftNode.acceptState}. From any thread. */
     public void accept(CompletableFuture<Long> answer) {
-        apply.execute(lifecycle.guard(() -> {
+        later(0, () -> {
             try {
-                if (condition.now().divergence() != null) {
-                    checksums.restored(checksums.lastApplied());
-                    upgrade.end();
-                }
-                checksums.ignoreUpTo(checksums.lastApplied());
-                suspicion.accept();
-                LOG.info("{}: an operator has accepted its state", settings);
-                firstStates.accept();
-                execute(this::announce);
-                answer.complete(checksums.lastApplied());
+                verdict.accept();
             } catch (IOException | RuntimeException e) {
                 answer.completeExceptionally(
                         new StorageException(settings + " cannot update its divergence marker: " + e, e));
-            }
-        }));
-    }
-
-    /** Records that the connection to a server was lost. From any thread. */
-    public void disconnected(NodeId peer) {
-        if (followers.containsKey(peer) || suspicion.isOpen() || upgrade.isOpen()) {
-            offer(() -> {
-                survey.disconnected(peer);
-                asLeader.repeat(peer);
-                firstStates.repeat(peer);
-            });
-        }
-    }
-
-    private void offer(Runnable task) {
-        if (hasFailed) {
-            return;
-        }
-        if (waiting.incrementAndGet() > MAX_WAITING) {
-            waiting.decrementAndGet();
-            return;
-        }
-        execute(() -> {
-            waiting.decrementAndGet();
-            task.run();
-        });
-    }
-
-    /**
-     * Runs a task on the apply loop. If the task throws, the comparison ends, but the node keeps running.
-     */
-    private void execute(Runnable task) {
-        apply.execute(lifecycle.guard(() -> {
-            if (hasFailed) {
                 return;
             }
-            try {
-                task.run();
-                if (!isStepPending && (suspicion.isOpen() || firstStates.needsSurvey() || upgrade.isOpen())) {
-                    isStepPending = true;
-                    step();
-                }
-                announce();
-                ofFollowers = asLeader.differences();
-            } catch (RuntimeException | AssertionError | LinkageError e) {
-                hasFailed = true;
-                ofFollowers = List.of();
-                LOG.warn(
-                        "{} no longer compares its results with those of other members, because the comparison has"
-                                + " failed. The node keeps running; restart it to resume the comparison",
-                        settings,
-                        e);
-            }
-        }));
-    }
-
-    /** Whether a failure has ended the comparison. From any thread. */
-    public boolean hasFailed() {
-        return hasFailed;
-    }
-
-    private final class Host implements LeaderComparison.Host {
-        @Override
-        public void ask(NodeId follower, RequestChecksums request) {
-            peers.send(follower, request);
-        }
-
-        @Override
-        public void found(List<ReplicaDifference> verdict) {
-            verdict.stream().filter(each -> each.node().equals(settings.self())).forEach(suspicion::begin);
-            reporter.replicasDiffer(verdict);
-        }
-
-        @Override
-        public boolean differs() {
-            return condition.now().divergence() != null;
-        }
-
-        @Override
-        public Configuration members() {
-            return peers.configuration();
-        }
+            LOG.info("{}: an operator has accepted its state", settings);
+            witness.leave();
+            rounds.forget();
+            firstStates.accept();
+            follow();
+            step();
+            answer.complete(checksums.lastApplied());
+        });
     }
 }

@@ -1,5 +1,5 @@
 /**
- * Internal: notices when members give different results, and lets hashes of their states decide whether they differ.
+ * Internal: puts this node's results and hashes into the log, and follows the verdicts that the log gives.
  */
 @NullMarked
 package io.raftkit.runtime.divergence;

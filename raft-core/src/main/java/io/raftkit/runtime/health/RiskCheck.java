@@ -83,11 +83,6 @@ public final class RiskCheck {
         for (ReplicaDifference difference : comparison.differences()) {
             risks.add(new Risk(Risk.Kind.REPLICAS_DIFFER, difference.description()));
         }
-        if (comparison.hasFailed()) {
-            String what = " no longer compares its results with other members:"
-                    + " fix the cause that it has logged, and restart it";
-            risks.add(new Risk(Risk.Kind.OTHER, settings + what));
-        }
         if (status.isLeader() && early.lifecycle().isRunning()) {
             risks.addAll(members.of(status.configuration(), gauges.followers()));
         }

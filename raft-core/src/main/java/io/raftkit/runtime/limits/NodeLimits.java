@@ -18,6 +18,9 @@ public final class NodeLimits {
     /** The fewest bytes charged for one step of verifying a stored file, to cover the cost of accessing the file. */
     private static final long LEAST_VERIFIED_BYTES = 32 << 10;
 
+    /** Limits the entries that routine hashes of small states add to a host's log. */
+    private static final long NANOS_BETWEEN_HASHES = 100_000_000;
+
     private final @Nullable SharedLimits host;
     private final Permit taking;
     private final Permit fetching;
@@ -123,6 +126,22 @@ public final class NodeLimits {
         return host == null
                 ? TimeUnit.SECONDS.toNanos(counted) / VERIFIED_BYTES_PER_SECOND
                 : host.verifyingRate.reserve(counted);
+    }
+
+    /** Whether this group may have its members hash their states as a routine. The groups of a host take turns. */
+    public boolean tryToHash(long now) {
+        if (host == null) {
+            return true;
+        }
+        long until = host.hashingRestsUntil.get();
+        return now >= until && host.hashingRestsUntil.compareAndSet(until, now + NANOS_BETWEEN_HASHES);
+    }
+
+    /** Records a hash of the state, after which the host's groups must rest for so long. */
+    public void hashed(long now, long restNanos) {
+        if (host != null) {
+            host.hashingRestsUntil.updateAndGet(until -> Math.max(until, now) + restNanos);
+        }
     }
 
     /** Closes all budgets and permits of this node, because the node has failed or is closed. */

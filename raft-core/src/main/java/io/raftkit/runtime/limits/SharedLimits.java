@@ -6,6 +6,7 @@ import io.raftkit.spi.EventLoop;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The budgets and permits of a host. Each kind of queue has a budget of its own, to avoid deadlock: pending requests
@@ -25,6 +26,9 @@ public final class SharedLimits {
 
     final SharedRate snapshotRate;
     final SharedRate verifyingRate;
+
+    /** When the hashes of all groups so far are paid for by rest. */
+    final AtomicLong hashingRestsUntil = new AtomicLong(Long.MIN_VALUE);
 
     // The shared log at its last measurement.
     volatile OptionalLong usableBytes = OptionalLong.empty();

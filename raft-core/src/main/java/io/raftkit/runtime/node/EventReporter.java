@@ -243,13 +243,10 @@ public final class EventReporter implements RiskSource {
         return Optional.ofNullable(newIncarnations.get(member));
     }
 
-    /** Reports the members that one comparison found to differ. They share a description. */
-    public void replicasDiffer(List<ReplicaDifference> differences) {
-        LOG.info(
-                "{}: {}. This will appear in the node's health and risks unless the states turn out to be equal",
-                settings,
-                differences.getFirst().description());
-        differences.forEach(difference -> callListener(() -> listener.replicaDiffers(difference)));
+    /** Reports a member that was found to differ. */
+    public void replicaDiffers(ReplicaDifference difference) {
+        LOG.info("{}: {}", settings, difference.description());
+        callListener(() -> listener.replicaDiffers(difference));
     }
 
     /** Reports an invalid message, which was ignored. */

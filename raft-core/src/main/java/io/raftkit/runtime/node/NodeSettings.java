@@ -9,6 +9,7 @@ import io.raftkit.model.RaftConfig;
 import io.raftkit.model.Suffrage;
 import io.raftkit.runtime.limits.NodeLimits;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param holdsVersion whether a new version of the application becomes active only after an operator has confirmed it
  * @param memberPolicy how it replaces and removes silent members while it leads
  * @param checkpointTimeout how long a clean stop may take to save the state; zero for no checkpoints
+ * @param acceptResultsBefore a replay may give other results to the entries before this time
  */
 public record NodeSettings(
         GroupId group,
@@ -49,7 +51,8 @@ public record NodeSettings(
         Bootstrap bootstrap,
         boolean holdsVersion,
         MemberPolicy memberPolicy,
-        Duration checkpointTimeout) {
+        Duration checkpointTimeout,
+        Instant acceptResultsBefore) {
     public NodeSettings {
         members = List.copyOf(members);
         long named = members.stream().map(Endpoint::id).distinct().count();
@@ -82,7 +85,8 @@ public record NodeSettings(
                 bootstrap,
                 holdsVersion,
                 memberPolicy,
-                checkpointTimeout);
+                checkpointTimeout,
+                acceptResultsBefore);
     }
 
     /** These settings, with the limits of a host. */
@@ -103,12 +107,18 @@ public record NodeSettings(
                 bootstrap,
                 holdsVersion,
                 memberPolicy,
-                checkpointTimeout);
+                checkpointTimeout,
+                acceptResultsBefore);
     }
 
     /** Whether the node, if its stores are empty, waits for an existing cluster instead of bootstrapping one. */
     public boolean neverBootstraps() {
         return bootstrap == Bootstrap.NEVER;
+    }
+
+    /** Whether a replay may give other results to an entry with this timestamp. */
+    public boolean acceptsResultsAt(long timestamp) {
+        return Instant.ofEpochMilli(timestamp).isBefore(acceptResultsBefore);
     }
 
     /** The id and address of this node. */

@@ -282,7 +282,7 @@ public final class PendingProposals {
      * @return null if it fits
      */
     private @Nullable String whyTooLong(Bytes payload, boolean isOfSession, int checkedBy) {
-        int allowed = isOfSession && SessionRequest.declares(payload)
+        int allowed = isOfSession && SessionRequest.isOfMember(payload)
                 ? peers.maxPayloadBytes()
                 : settings.config().maxCommandBytes();
         if (payload.length() > allowed) {

@@ -337,7 +337,7 @@ public final class PendingReads {
     }
 
     private void awaitIndex(RequestId id, long index) {
-        if (!condition.now().canRead()) {
+        if (!condition.canServe()) {
             byIndex.add(id, index);
         } else if (index <= lastApplied) {
             answer(id);

@@ -128,7 +128,7 @@ public final class ReadQueue implements RiskSource {
     }
 
     private void serve() {
-        if (isYielding || !condition.now().canRead()) {
+        if (isYielding || !condition.canServe()) {
             return;
         }
         while (!batches.isEmpty() && nanosInTurn < TURN_NANOS) {
@@ -241,7 +241,7 @@ public final class ReadQueue implements RiskSource {
      */
     @Nullable
     IndexedAnswer answerNow(Bytes query, BooleanSupplier isOwnThread) {
-        if (!batches.isEmpty() || !condition.now().canRead() || !lifecycle.isRunning()) {
+        if (!batches.isEmpty() || !condition.canServe() || !lifecycle.isRunning()) {
             return null;
         }
         IndexedAnswer answer = new IndexedAnswer(isOwnThread);

@@ -2,6 +2,8 @@ package io.raftkit.runtime.session;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
+import io.raftkit.runtime.checksum.RunChecksums;
+import io.raftkit.runtime.evidence.Disputes;
 import io.raftkit.runtime.version.Declarations;
 import io.raftkit.session.SessionRequest;
 import io.raftkit.session.SessionRequest.Silent;
@@ -91,6 +93,10 @@ final class SessionTable {
     /** The members' declared versions and schemas. They are kept here because they are stored with the sessions. */
     Declarations declarations = Declarations.NONE;
 
+    // Likewise, from feature level 4 on.
+    Disputes disputes = new Disputes();
+    RunChecksums.Position checksums = RunChecksums.Position.NONE;
+
     private long bytes;
 
     int size() {
@@ -156,7 +162,7 @@ final class SessionTable {
                 expire.sessions().stream().filter(this::isSilent).forEach(silent -> remove(silent.session(), ended));
                 yield status(Status.DONE);
             }
-            case SessionRequest.Declare _ -> status(Status.DONE);
+            case SessionRequest.Declare _, SessionRequest.Compare _ -> status(Status.DONE);
         };
     }
 
@@ -310,6 +316,10 @@ final class SessionTable {
             if (levels.features() >= Levels.SHAPES) {
                 declarations.writeTo(target);
             }
+            if (levels.features() >= Levels.EVIDENCE) {
+                disputes.writeTo(target);
+                checksums.writeTo(target);
+            }
         } catch (IOException e) {
             throw new IllegalStateException("writing to memory failed", e);
         }
@@ -342,6 +352,10 @@ final class SessionTable {
         }
         if (levels.features() >= Levels.SHAPES) {
             table.declarations = Declarations.readFrom(source);
+        }
+        if (levels.features() >= Levels.EVIDENCE) {
+            table.disputes = Disputes.readFrom(source);
+            table.checksums = RunChecksums.Position.readFrom(source);
         }
         return table;
     }

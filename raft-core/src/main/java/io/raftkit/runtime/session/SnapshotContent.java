@@ -21,10 +21,8 @@ import java.util.HexFormat;
  *   1   sessions  state
  *   2   mark  sessions  state      or, if no session is open:  state
  *   3   the same, with the declarations of versions after the sessions; the state alone if there are neither
+ *   4   mark  sessions  declarations  disputes  checksums  state
  * </pre>
- *
- * <p>So an application with an untyped state machine and no sessions can parse its own snapshot files, although its
- * cluster raises the feature level automatically.
  *
  * @param state the rest of the snapshot
  */
@@ -61,7 +59,10 @@ record SnapshotContent(SessionTable sessions, InputStream state) {
             return state;
         }
         boolean isMarked = levels.features() >= Levels.REVISED_RULES;
-        boolean isOmitted = isMarked && sessions.size() == 0 && sessions.declarations.equals(Declarations.NONE);
+        boolean isOmitted = isMarked
+                && levels.features() < Levels.EVIDENCE
+                && sessions.size() == 0
+                && sessions.declarations.equals(Declarations.NONE);
         Bytes table = sessions.encode(levels);
         return new Capture() {
             @Override

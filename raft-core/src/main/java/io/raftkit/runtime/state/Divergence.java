@@ -2,7 +2,6 @@ package io.raftkit.runtime.state;
 
 import io.raftkit.model.NodeId;
 import io.raftkit.model.ReplicaDifference;
-import io.raftkit.phrases.Phrase;
 import java.util.List;
 
 /**
@@ -13,7 +12,7 @@ import java.util.List;
  * @param evidence what the comparison of states has shown, for the operator; empty if nothing
  */
 public record Divergence(ReplicaDifference difference, Verdict verdict, List<NodeId> majority, String evidence) {
-    /** The outcome of the comparison. The constants' names are stored on disk, and must not change. */
+    /** The outcome of the comparison. The constants' names and order are stored, and must not change. */
     public enum Verdict {
         /** The states are being compared. Nothing is reported yet. */
         SUSPECTED,
@@ -38,24 +37,6 @@ public record Divergence(ReplicaDifference difference, Verdict verdict, List<Nod
     /** Whether the divergence appears in the node's health and risks. */
     public boolean isReported() {
         return verdict != Verdict.SUSPECTED;
-    }
-
-    /**
-     * Whether the member that has sent this difference shows it in its health and risks, rather than only suspects it.
-     */
-    public static boolean isReported(ReplicaDifference sent) {
-        return !Phrase.UNCONFIRMED.begins(sent.description());
-    }
-
-    /** The difference in the form in which other members get it. */
-    public ReplicaDifference toSend() {
-        return isReported()
-                ? difference
-                : new ReplicaDifference(
-                        difference.node(),
-                        difference.firstIndex(),
-                        difference.lastIndex(),
-                        Phrase.UNCONFIRMED + difference.description());
     }
 
     /** The mismatch and the evidence. */

@@ -171,7 +171,7 @@ public final class LeaderTimers {
     }
 
     private void check(long timeOfLog, long readAt) {
-        if (readyTerm != leadingTerm || !condition.now().canRead() || isInFlight) {
+        if (readyTerm != leadingTerm || !condition.canServe() || isInFlight) {
             return;
         }
         for (TimerLane lane : lanes) {

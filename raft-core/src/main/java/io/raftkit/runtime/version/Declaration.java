@@ -30,6 +30,11 @@ public record Declaration(int version, List<MachineSchemas> parts) {
                 .orElse(MachineSchemas.UNKNOWN);
     }
 
+    /** The schemas of the declared states. */
+    public List<Bytes> states() {
+        return parts.stream().map(MachineSchemas::state).toList();
+    }
+
     void writeTo(DataOutputStream target) throws IOException {
         target.writeInt(version);
         target.writeInt(parts.size());

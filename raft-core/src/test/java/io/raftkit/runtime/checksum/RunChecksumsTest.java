@@ -42,13 +42,13 @@ class RunChecksumsTest {
     }
 
     @Test
-    void aRestoredNodeKnowsOnlyTheRunsThatItAppliedWhole() {
+    void withoutAStoredPositionARestoredNodeKnowsOnlyTheRunsThatItAppliedWhole() {
         RunChecksums whole = new RunChecksums(true);
         apply(whole, 1, 800);
         for (long snapshot : new long[] {257, 300, 511, 512}) {
             RunChecksums restored = new RunChecksums(true);
             apply(restored, 1, 256);
-            restored.restored(snapshot);
+            restored.restored(snapshot, RunChecksums.Position.NONE);
             apply(restored, snapshot + 1, 800);
 
             assertThat(LongStream.of(256, 400, 512, 801).map(restored::at)).containsOnly(UNKNOWN);
@@ -56,6 +56,33 @@ class RunChecksumsTest {
                 assertThat(restored.at(index)).isEqualTo(whole.at(index)).isNotEqualTo(UNKNOWN);
             }
         }
+    }
+
+    @Test
+    void aStoredPositionContinuesTheRunAndTheFingerprint() {
+        RunChecksums whole = new RunChecksums(true);
+        apply(whole, 1, 300);
+        RunChecksums restored = new RunChecksums(true);
+        restored.restored(300, whole.position());
+        apply(whole, 301, 600);
+        apply(restored, 301, 600);
+
+        assertThat(restored.at(300)).isEqualTo(UNKNOWN);
+        assertThat(restored.at(301)).isEqualTo(whole.at(301)).isNotEqualTo(UNKNOWN);
+        assertThat(restored.fingerprint()).isEqualTo(whole.fingerprint());
+    }
+
+    @Test
+    void aRunThatAnotherVersionBeganIsComparableOnlyWithThatVersionUntilARestart() {
+        RunChecksums checksums = new RunChecksums(true);
+        checksums.restored(300, new RunChecksums.Position(7, 1, 0, 0));
+        apply(checksums, 301, 310);
+        checksums.restart();
+        apply(checksums, 311, 320);
+
+        assertThat(checksums.at(310)).isEqualTo(UNKNOWN);
+        assertThat(checksums.at(310, 7)).isNotEqualTo(UNKNOWN);
+        assertThat(checksums.at(311)).isNotEqualTo(UNKNOWN);
     }
 
     @Test

@@ -7,19 +7,24 @@ import io.raftkit.model.Bytes;
 import io.raftkit.shapes.DescribedState;
 import io.raftkit.shapes.SnapshotScope;
 import io.raftkit.spi.StateMachine.Capture;
+import io.raftkit.spi.StateRows;
 import io.raftkit.typed.state.StateType;
 import io.raftkit.typed.state.StateType.Captured;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.zip.Deflater;
+import java.util.zip.DeflaterOutputStream;
+import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,7 +60,7 @@ class StateHashTest {
         StateHash.Builder hash = capturing(others);
         hash.add(value(state));
         hash.addDeclared(value(state));
-        return hash.build(7, 0);
+        return hash.build(others.length + 1);
     }
 
     private static StateHash.Builder capturing(String... captures) throws IOException {
@@ -66,18 +71,6 @@ class StateHashTest {
         return hash;
     }
 
-    private static ByteBuffer encoded(StateHash hash) {
-        ByteBuffer bytes = ByteBuffer.allocate(StateHash.BYTES);
-        hash.writeTo(bytes);
-        return bytes;
-    }
-
-    private static StateHash decoded(ByteBuffer bytes) {
-        byte[] sent = new byte[StateHash.BYTES];
-        bytes.get(0, sent);
-        return Objects.requireNonNull(StateHash.decode(Bytes.wrap(sent)));
-    }
-
     @Test
     void theArithmeticIsPartOfTheProtocol() throws IOException {
         Everything state = new Everything(
@@ -85,13 +78,11 @@ class StateHashTest {
         assertThat(value(state).hash(bytes -> {})).isEqualTo(0x54c5cad1d16fc6fcL);
 
         StateHash hash = of(new Sales(3, 1.5), "locks");
-        assertThat(HexFormat.of().formatHex(encoded(hash).array()))
-                .isEqualTo("0000000000000007d366b3ff02c0363d0000000000000000"
-                        + "0000000100000002000000000000001d74338bb50e7ec346"
-                        + "e3db3a517ca2e583e08e0e931b28ffd91fba3119f788e305"
+        assertThat(HexFormat.of().formatHex(hash.encode().toByteArray()))
+                .isEqualTo("0000000100000002000000000000001d74338bb50e7ec346"
+                        + "d366b3ff02c0363de3db3a517ca2e583e08e0e931b28ffd91fba3119f788e305"
                         + "%08x".formatted(Runtime.version().feature()));
-        assertThat(decoded(encoded(hash))).isEqualTo(hash);
-        assertThat(encoded(hash).getLong(16)).as("the unused place").isZero();
+        assertThat(StateHash.decode(hash.encode())).isEqualTo(hash);
     }
 
     @Test
@@ -113,7 +104,7 @@ class StateHashTest {
         one.addDeclared(value(new Taken("ann")));
         other.addDeclared(value(new Taken("ann")));
 
-        assertThat(one.build(7, 0).matches(other.build(7, 0))).isFalse();
+        assertThat(one.build(1).matches(other.build(1))).isFalse();
     }
 
     @ParameterizedTest
@@ -125,7 +116,7 @@ class StateHashTest {
         one.addDeclared(value(new Sales(3, 1.5)));
         other.addDeclared(value(new Swapped(1.5, 3)));
 
-        assertThat(one.build(7, 0).matches(other.build(7, 0))).isEqualTo(isEqual);
+        assertThat(one.build(1).matches(other.build(1))).isEqualTo(isEqual);
     }
 
     @ParameterizedTest
@@ -138,9 +129,10 @@ class StateHashTest {
     })
     void capturesWithAnExponentProveADifferenceOnlyOnTheSameJdk(String one, String other, boolean isProof)
             throws IOException {
-        StateHash own = capturing(one).build(7, 0);
-        StateHash theirs = capturing(other).build(7, 0);
-        StateHash onOtherJdk = decoded(encoded(theirs).putInt(72, own.jdk() + 8));
+        StateHash own = capturing(one).build(1);
+        StateHash theirs = capturing(other).build(1);
+        StateHash onOtherJdk = new StateHash(
+                theirs.strict(), theirs.unordered(), theirs.json(), theirs.declared(), theirs.whole(), own.jdk() + 8);
 
         assertThat(own.differsInContentFrom(theirs)).isTrue();
         assertThat(own.differsInContentFrom(onOtherJdk)).isEqualTo(isProof);
@@ -198,7 +190,7 @@ class StateHashTest {
 
         together.addAll(captures, declared);
 
-        assertThat(together.build(7, 0)).isEqualTo(separately.build(7, 0));
+        assertThat(together.build(1)).isEqualTo(separately.build(1));
         assertThat(savedBytes).hasValue(shared * firstJson.length());
     }
 
@@ -211,6 +203,61 @@ class StateHashTest {
                 .isFalse();
         assertThat(state.isWrittenBy(new Captured<>(type, type.current(), new SnapshotScope(1, 2, Map.of()))))
                 .isFalse();
+    }
+
+    @Test
+    void noCounterLooksCompressed() throws IOException {
+        for (long sum = 0; sum <= 0xffff; sum++) {
+            StateDigest.ByteSum bytes = new StateDigest.ByteSum();
+            bytes.write(ByteBuffer.allocate(2 * Long.BYTES)
+                    .putLong(sum)
+                    .putLong(sum)
+                    .array());
+
+            assertThat(bytes.isCompressed()).as("%d", sum).isFalse();
+        }
+    }
+
+    @Test
+    void compressedStreamsAreRecognizedAlsoAfterAHeader() throws IOException {
+        for (int level : new int[] {1, 3, 6, 9}) {
+            StateDigest.ByteSum zlib = new StateDigest.ByteSum();
+            zlib.write(new byte[level]);
+            Deflater deflater = new Deflater(level);
+            try (OutputStream target = new DeflaterOutputStream(zlib, deflater)) {
+                target.write("seat ".repeat(level).getBytes(UTF_8));
+            }
+            deflater.end();
+            assertThat(zlib.isCompressed()).isTrue();
+        }
+        StateDigest.ByteSum gzip = new StateDigest.ByteSum();
+        new GZIPOutputStream(gzip).close();
+        assertThat(gzip.isCompressed()).isTrue();
+    }
+
+    @Test
+    void rowsAreHashedInAnyOrderAndOnlyCanonicalOnesProveADifference() throws IOException {
+        assertThat(rows(false, "a", "b").matches(rows(false, "b", "a"))).isTrue();
+        assertThat(rows(true, "380").differsExactlyFrom(rows(true, "830"))).isTrue();
+        StateHash loose = rows(false, "1");
+        StateHash other = rows(false, "2");
+        assertThat(loose.matches(other) || loose.differsExactlyFrom(other) || loose.differsInContentFrom(other))
+                .isFalse();
+    }
+
+    private static StateHash rows(boolean areCanonical, String... values) throws IOException {
+        StateHash.Builder hash = capturing();
+        hash.addRows(new StateRows.Frozen() {
+            @Override
+            public boolean list(BiConsumer<Bytes, Bytes> rows) {
+                List.of(values).forEach(value -> rows.accept(Bytes.utf8("key"), Bytes.utf8(value)));
+                return areCanonical;
+            }
+
+            @Override
+            public void close() {}
+        });
+        return hash.build(1);
     }
 
     @Test

@@ -235,7 +235,7 @@ class SnapshotFetchTest {
     @Test
     void onlyTheMajorityThatDisagreesWithTheNodeIsAsked() {
         ReplicaDifference difference = new ReplicaDifference(settings.self(), 1, 10, "n1 differs");
-        condition.differs(new Divergence(difference, Divergence.Verdict.UNDECIDED, List.of(N3), ""));
+        condition.adopt(new Divergence(difference, Divergence.Verdict.UNDECIDED, List.of(N3), ""), 0);
 
         need(Kind.REBUILD, null);
         fetch.offered(N2, null);

@@ -86,7 +86,7 @@ class DivergenceMarkerTest {
         ConditionTracker tracker = startingAt(0, store);
         tracker.change(now -> now.differing(mark(0).divergence())); // in memory only, as on a full disk
 
-        tracker.accept(600, null);
+        tracker.accept(600, 600, null);
 
         assertThat(startingAt(600, store).acceptedAt()).isEqualTo(600);
     }

@@ -5,6 +5,8 @@ import io.raftkit.server.setup.DurationFlag;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -17,8 +19,17 @@ final class SettingValues {
     private static final Duration LONGEST = Duration.ofNanos(Long.MAX_VALUE);
 
     private static final Map<String, Long> SIZES = Map.of("", 1L, "KiB", 1L << 10, "MiB", 1L << 20, "GiB", 1L << 30);
-    private static final Map<Class<?>, String> FORMS =
-            Map.of(Duration.class, "TIME", Path.class, "PATH", String[].class, "LIST", Boolean.class, "");
+    private static final Map<Class<?>, String> FORMS = Map.of(
+            Duration.class,
+            "TIME",
+            Instant.class,
+            "DATE",
+            Path.class,
+            "PATH",
+            String[].class,
+            "LIST",
+            Boolean.class,
+            "");
 
     private SettingValues() {}
 
@@ -32,6 +43,12 @@ final class SettingValues {
             return DurationFlag.parse(text)
                     .filter(time -> time.compareTo(LONGEST) <= 0)
                     .orElseThrow(() -> malformed("a time such as 500ms, 3s or 2m", text));
+        } else if (type == Instant.class) {
+            try {
+                return Instant.parse(text);
+            } catch (DateTimeParseException e) {
+                throw malformed("a date and time such as 2026-03-01T09:30:00Z", text);
+            }
         } else if (type == Long.class) {
             return number(text, Long.MAX_VALUE);
         } else if (type == Integer.class) {

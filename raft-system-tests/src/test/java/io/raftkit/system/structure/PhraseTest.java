@@ -15,8 +15,6 @@ class PhraseTest {
     void noPhraseIsChangedOrAdded() {
         assertThat(Stream.of(Phrase.values()).map(each -> each.name() + "=" + each))
                 .containsExactly(
-                        "UNCONFIRMED=unconfirmed: ",
-                        "NO_MAJORITY=, and no majority shows which is right",
                         "OUTVOTED= is outvoted, so it is not ready",
                         "MAY_NOT_JOIN= may not join: ",
                         "TOO_OLD= understands only ",

@@ -53,7 +53,7 @@ final class ExpectedCommands {
             case SessionRequest.Close close -> open.remove(close.session());
             case SessionRequest.Expire expire ->
                 expire.sessions().stream().filter(this::isSilent).forEach(silent -> open.remove(silent.session()));
-            case SessionRequest.Declare _ -> {}
+            case SessionRequest.Declare _, SessionRequest.Compare _ -> {}
         }
         return null;
     }
