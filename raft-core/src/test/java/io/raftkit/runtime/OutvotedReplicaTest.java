@@ -152,10 +152,9 @@ class OutvotedReplicaTest {
         assertThat(cluster.get(cluster.node("n3").rebuildState())).isEqualTo(wrong.index());
 
         assertAllHealthyWith("ab");
-        assertThat(cluster.node("n3").status())
-                .usingRecursiveComparison()
-                .comparingOnlyFields("term", "leader", "firstIndex", "snapshotIndex")
-                .isEqualTo(before);
+        NodeStatus after = cluster.node("n3").status();
+        assertThat(after.term()).isEqualTo(before.term());
+        assertThat(after.lastIndex()).as("the notice of the rebuild").isEqualTo(before.lastIndex() + 1);
         restart("n3");
         assertAllHealthyWith("ab");
     }

@@ -148,7 +148,7 @@ final class ApplyCursor {
         lastApplied = snapshot.index();
         restOfBatch = List.of();
         beyondGap = null;
-        checksums.restored(lastApplied, state.storedChecksums());
+        checksums.restored(lastApplied, checksums.position()); // at a gap, only the index changes
     }
 
     /** Lets each commit and snapshot of the present state name the other end of a gap, until {@link #skipTo}. */

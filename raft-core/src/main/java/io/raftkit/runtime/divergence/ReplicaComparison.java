@@ -149,6 +149,9 @@ public final class ReplicaComparison {
 
     /** Called after each batch, with the statement in its last entry, before any read sees the new state. */
     public void stated(@Nullable Statement statement) {
+        if (statement != null) {
+            LOG.debug("{} applies {} at entry {}", settings, statement, checksums.lastApplied());
+        }
         switch (statement) {
             case Claim claim -> rounds.claimed(claim, hasCaughtUp);
             case Dispute dispute

@@ -221,7 +221,7 @@ final class Rounds {
         boolean isHashed = hasher.hasDeclaredStates()
                 ? table.mustStatesBeEqual()
                 : peers.members().isEmpty() && durability.isLogDurable() && !durability.isStateOnDisk();
-        return !own.isClear() || (isHashed && (isLeader || upgrade.isPossible()));
+        return (!own.isClear() && hasher.isSupported()) || (isHashed && (isLeader || upgrade.isPossible()));
     }
 
     private boolean isRoutineDue() {

@@ -197,6 +197,15 @@ public final class Evidence {
                 (one, other) -> one.results() == other.results());
     }
 
+    /** Like {@link #againstResults}, but also a majority that does not count against this member. */
+    private List<NodeId> otherResults() {
+        return groups(all.stream().filter(this::votes).toList(), (one, other) -> one.results() == other.results())
+                .stream()
+                .filter(group -> votes(own) && !group.contains(own.member()) && isMajority(group, members))
+                .findFirst()
+                .orElse(List.of());
+    }
+
     /** A majority that runs {@code version}, and shares another declared state; empty if there is none. */
     private List<NodeId> againstDeclaredState(int version) {
         return against(
@@ -384,7 +393,12 @@ public final class Evidence {
         if (disputed != null && (open == null ? lacksResultMajority() : isAbout(open, disputed))) {
             return majority.isEmpty() && open != null && open.isReported()
                     ? open.difference()
-                    : difference(disputed.first(), disputed.last(), majority, voted(), where(disputed));
+                    : difference(
+                            disputed.first(),
+                            disputed.last(),
+                            majority.isEmpty() ? otherResults() : majority,
+                            voted(),
+                            where(disputed));
         }
         String where = " in the state at entry " + own.round();
         return open != null && open.isReported()
