@@ -64,7 +64,7 @@ record Annotations(List<Annotation> all) {
     private static Stream<String> value(Annotation annotation) {
         try {
             Object value = annotation.annotationType().getMethod("value").invoke(annotation);
-            return value instanceof String[] several ? Arrays.stream(several) : Stream.of((String) value);
+            return value instanceof String[] several ? Arrays.stream(several) : Stream.of(value.toString());
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
         }

@@ -4,17 +4,18 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A list or a set, written as an array. */
-record CollectionAdapter(boolean isSet, TypeAdapter content) implements TypeAdapter {
+record CollectionAdapter(boolean isSet, boolean isSequenced, TypeAdapter content) implements TypeAdapter {
     @Override
     public void write(Object value, JsonOutput out, ReaderSchema readerSchema) throws IOException {
         requireReadableDuplicates(value, readerSchema);
         ReaderSchema ofContent = readerSchema.content();
         out.open('[');
-        for (Object element : Frozen.inOrder((Collection<?>) value, content)) {
+        for (Object element : inOrder((Collection<?>) value)) {
             out.next();
             content.writeNullable(element, out, ofContent);
         }
@@ -39,15 +40,19 @@ record CollectionAdapter(boolean isSet, TypeAdapter content) implements TypeAdap
         if (value instanceof Frozen) {
             return value;
         }
-        List<@Nullable Object> elements = new ArrayList<>(Frozen.inOrder((Collection<?>) value, content));
+        List<@Nullable Object> elements = new ArrayList<>(inOrder((Collection<?>) value));
         if (!content.isAlwaysFrozen()) {
             elements.replaceAll(element -> content.freezeNullable(element, nesting));
         }
         return of(elements);
     }
 
+    private Collection<?> inOrder(Collection<?> elements) {
+        return isSequenced ? elements : Frozen.inOrder(elements, content);
+    }
+
     private Collection<?> of(List<?> elements) {
-        return isSet ? new Frozen.OfSet(elements) : new Frozen.OfList(elements);
+        return isSet ? new Frozen.OfSet(new LinkedHashSet<>(elements)) : new Frozen.OfList(elements);
     }
 
     @Override

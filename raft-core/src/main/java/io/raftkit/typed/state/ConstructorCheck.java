@@ -54,7 +54,7 @@ final class ConstructorCheck {
 
     private static @Nullable Object example(TypeAdapter adapter, int levels) {
         if (adapter instanceof SimpleAdapter simple) {
-            return simple.parser().apply(simple.example().equals("0") ? "2" : simple.example());
+            return simple.create(simple.example().equals("0") ? "2" : simple.example());
         }
         if (adapter instanceof EnumAdapter choice && !choice.constants().isEmpty()) {
             return choice.constants().getFirst();

@@ -3,8 +3,11 @@ package io.raftkit.typed.state;
 import java.io.IOException;
 import java.util.List;
 
-/** Encodes an enum by the names of its constants. {@code constants} and {@code labels} are indexed by ordinal. */
-record EnumAdapter(Class<?> type, List<?> constants, List<Label> labels) implements TextAdapter {
+/**
+ * Encodes an enum by the names of its constants, or by their {@code @JsonValue}. {@code constants} and {@code labels}
+ * are indexed by ordinal.
+ */
+record EnumAdapter(Class<?> type, List<?> constants, List<Label> labels, boolean isQuoted) implements TextAdapter {
     @Override
     @SuppressWarnings("EnumOrdinal") // the ordinal is only a list index, and is never stored
     public String text(Object value, ReaderSchema readerSchema) throws IOException {
@@ -23,11 +26,15 @@ record EnumAdapter(Class<?> type, List<?> constants, List<Label> labels) impleme
 
     @Override
     public void write(Object value, JsonOutput out, ReaderSchema readerSchema) throws IOException {
-        out.string(text(value, readerSchema));
+        if (isQuoted) {
+            out.string(text(value, readerSchema));
+        } else {
+            out.literal(text(value, readerSchema));
+        }
     }
 
     @Override
     public Object read(JsonInput in) throws IOException {
-        return parse(in.string());
+        return parse(isQuoted ? in.string() : in.literal());
     }
 }

@@ -11,10 +11,11 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.RandomAccess;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.Spliterator;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +32,8 @@ sealed interface Frozen {
         if (adapter instanceof TextAdapter text
                 && Comparable.class.isAssignableFrom(text.type())
                 && text.type() != BigDecimal.class) {
-            sorted.sort(Comparator.nullsFirst((one, other) -> ((Comparable<Object>) one).compareTo(other)));
+            sorted.sort(Comparator.comparing(
+                    text::plain, Comparator.nullsFirst((one, other) -> ((Comparable<Object>) one).compareTo(other))));
         } else {
             IdentityHashMap<@Nullable Object, Bytes> written = new IdentityHashMap<>();
             sorted.sort(
@@ -84,11 +86,17 @@ sealed interface Frozen {
         }
     }
 
-    final class OfSet extends AbstractSet<@Nullable Object> implements Frozen {
-        private final Set<@Nullable Object> elements;
+    final class OfSet extends AbstractSet<@Nullable Object> implements Frozen, SequencedSet<@Nullable Object> {
+        private final SequencedSet<@Nullable Object> elements;
 
-        OfSet(List<?> elements) {
-            this.elements = Collections.unmodifiableSet(new LinkedHashSet<>(elements));
+        /** Takes ownership of a set. */
+        OfSet(SequencedSet<?> elements) {
+            this.elements = Collections.unmodifiableSequencedSet(elements);
+        }
+
+        @Override
+        public OfSet reversed() {
+            return new OfSet(elements.reversed());
         }
 
         @Override
@@ -122,12 +130,18 @@ sealed interface Frozen {
         }
     }
 
-    final class OfMap extends AbstractMap<@Nullable Object, @Nullable Object> implements Frozen {
-        private final Map<@Nullable Object, @Nullable Object> entries;
+    final class OfMap extends AbstractMap<@Nullable Object, @Nullable Object>
+            implements Frozen, SequencedMap<@Nullable Object, @Nullable Object> {
+        private final SequencedMap<@Nullable Object, @Nullable Object> entries;
 
-        /** Takes ownership of a map, which must have a stable iteration order. */
-        OfMap(Map<?, ?> entries) {
-            this.entries = Collections.unmodifiableMap(entries);
+        /** Takes ownership of a map. */
+        OfMap(SequencedMap<?, ?> entries) {
+            this.entries = Collections.unmodifiableSequencedMap(entries);
+        }
+
+        @Override
+        public OfMap reversed() {
+            return new OfMap(entries.reversed());
         }
 
         @Override

@@ -5,14 +5,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link MapKind} for values that are declared as {@code java.util.Map}. */
-record PlainMaps(TypeAdapter key) implements MapKind {
+/** The {@link MapKind} for values that are declared as {@code Map} or {@code SequencedMap}. */
+record PlainMaps(TypeAdapter key, boolean isSequenced) implements MapKind {
     @Override
     public MapKind.Builder builder() {
-        Map<@Nullable Object, @Nullable Object> entries = new LinkedHashMap<>();
+        SequencedMap<@Nullable Object, @Nullable Object> entries = new LinkedHashMap<>();
         return new MapKind.Builder() {
             @Override
             public boolean put(@Nullable Object key, @Nullable Object value) {
@@ -31,7 +32,7 @@ record PlainMaps(TypeAdapter key) implements MapKind {
     @Override
     public Iterable<? extends Map.Entry<?, ?>> entries(Object value) {
         Map<?, ?> map = (Map<?, ?>) value;
-        return Frozen.inOrder(map.keySet(), key) instanceof List<?> sorted
+        return !isSequenced && Frozen.inOrder(map.keySet(), key) instanceof List<?> sorted
                 ? sorted.stream()
                         .map(each -> new AbstractMap.SimpleEntry<>(each, map.get(each)))
                         .toList()

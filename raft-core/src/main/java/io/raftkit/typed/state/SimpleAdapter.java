@@ -22,14 +22,29 @@ import org.jspecify.annotations.Nullable;
  *
  * @param isQuoted whether JSON has it as a string
  * @param example an encoded sample value; for a primitive, its default value
+ * @param wrapper the class of the state's values, if they only hold a value of {@code type}
  */
 record SimpleAdapter(
-        Class<?> type, boolean isQuoted, Function<Object, String> writer, Function<String, ?> parser, String example)
+        Class<?> type,
+        boolean isQuoted,
+        Function<Object, String> writer,
+        Function<String, ?> parser,
+        String example,
+        @Nullable ValueClass wrapper)
         implements TextAdapter {
     private static final Set<String> NOT_FINITE = Set.of("NaN", "Infinity", "-Infinity");
     private static final Map<Class<?>, SimpleAdapter> ALL = all();
     private static final Map<String, SimpleAdapter> BY_NAME = ALL.values().stream()
             .collect(Collectors.toMap(adapter -> adapter.type.getSimpleName(), adapter -> adapter));
+
+    private SimpleAdapter(
+            Class<?> type,
+            boolean isQuoted,
+            Function<Object, String> writer,
+            Function<String, ?> parser,
+            String example) {
+        this(type, isQuoted, writer, parser, example, null);
+    }
 
     static @Nullable SimpleAdapter named(String simpleName) {
         return BY_NAME.get(simpleName);
@@ -37,6 +52,24 @@ record SimpleAdapter(
 
     static @Nullable SimpleAdapter of(Class<?> type) {
         return ALL.get(type);
+    }
+
+    static @Nullable SimpleAdapter boxed(Class<?> type) {
+        return ALL.get(MethodType.methodType(type).wrap().returnType());
+    }
+
+    SimpleAdapter within(ValueClass outer) {
+        return new SimpleAdapter(type, isQuoted, writer, parser, example, outer);
+    }
+
+    @Override
+    public @Nullable Object plain(@Nullable Object value) {
+        return wrapper == null || value == null ? value : ValueClass.read(wrapper.accessor(), value);
+    }
+
+    /** Like {@link #parse}, with unchecked exceptions. */
+    Object create(String text) {
+        return wrapper == null ? parser.apply(text) : wrapper.create(parser.apply(text));
     }
 
     private static Map<Class<?>, SimpleAdapter> all() {
@@ -84,7 +117,7 @@ record SimpleAdapter(
 
     @Override
     public String text(Object value, ReaderSchema readerSchema) throws IOException {
-        String text = readerSchema.narrow(this, writer.apply(value));
+        String text = readerSchema.narrow(this, writer.apply(wrapper == null ? value : wrapper.exactContent(value)));
         if (text == null) {
             throw Mismatch.notInForce("a value that needs the type " + type.getSimpleName());
         }
@@ -94,9 +127,11 @@ record SimpleAdapter(
     @Override
     public Object parse(String text) throws IOException {
         try {
-            return parser.apply(text);
+            return create(text);
         } catch (IllegalArgumentException | DateTimeException | ArithmeticException e) {
-            throw Mismatch.expected(type.getSimpleName()); // without the cause, which quotes the value
+            // Without the cause, which quotes the value.
+            throw Mismatch.expected(
+                    wrapper == null ? type.getSimpleName() : "a value that " + wrapper.creator() + " accepts");
         }
     }
 

@@ -1,16 +1,20 @@
 package io.raftkit.typed.state;
 
+import static java.util.function.Predicate.not;
+
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.GenericArrayType;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.lang.reflect.WildcardType;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -20,8 +24,11 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Builds the {@link TypeAdapter} for a type. Rejects any type that a snapshot might not restore unchanged. */
 final class TypeAdapters {
@@ -77,11 +84,12 @@ final class TypeAdapters {
         if (simple != null) {
             return simple;
         }
-        if (type == List.class || type == Set.class) {
-            return new CollectionAdapter(type == Set.class, arguments.get(0));
+        if (type == List.class || type == Set.class || type == SequencedSet.class) {
+            return new CollectionAdapter(type != List.class, type == SequencedSet.class, arguments.get(0));
         }
-        if (type == Map.class) {
-            return new MapAdapter(new PlainMaps(arguments.get(0)), arguments.get(0), arguments.get(1));
+        if (type == Map.class || type == SequencedMap.class) {
+            return new MapAdapter(
+                    new PlainMaps(arguments.get(0), type == SequencedMap.class), arguments.get(0), arguments.get(1));
         }
         if (type == Optional.class) {
             if (arguments.get(0) instanceof OptionalAdapter) {
@@ -106,8 +114,17 @@ final class TypeAdapters {
                         arguments.get(0),
                         arguments.get(1));
             }
+            AccessibleObject jsonValue = type.isInterface() ? null : ValueClass.accessorOf(type);
+            if (jsonValue != null) {
+                refuseAny(
+                        type.getSimpleName(),
+                        Annotations.of(type, jsonValue).unsupported().filter(not("JsonValue"::equals)));
+            }
             if (type.isEnum()) {
-                return ofEnum(type);
+                return ofEnum(type, jsonValue);
+            }
+            if (jsonValue != null) {
+                return ofValueClass(type, jsonValue, place + " uses " + type.getSimpleName() + ", which");
             }
             if (type.isRecord()) {
                 RecordAdapter known = records.get(new Applied(type, arguments));
@@ -124,28 +141,62 @@ final class TypeAdapters {
 
     private static String remedy(Class<?> type) {
         if (Map.class.isAssignableFrom(type)) {
-            return "Declare it as PersistentMap, which is sorted, or as Map";
+            return "Declare it as PersistentMap, which is sorted, or as SequencedMap or Map";
         }
         if (type == byte[].class) {
             return "Declare it as Bytes";
         }
-        return type.isArray() || Iterable.class.isAssignableFrom(type)
-                ? "Declare it as List or Set"
-                : "Use a record, an enum, a sealed interface of those, or a simple value";
+        if (type.isArray() || Collection.class.isAssignableFrom(type)) {
+            return "Declare it as List, SequencedSet or Set";
+        }
+        if (type.getName().contains(".jackson.databind.")) {
+            return "A JsonNode is mutable: store its JSON text in a String";
+        }
+        return type == Object.class || type == Number.class
+                ? "Declare the exact type, or store JSON text in a String"
+                : "If the type is yours, make it a record or a sealed interface of records. Otherwise store its content"
+                        + " in a simple value, such as String, Instant or Bytes";
     }
 
-    private static TypeAdapter ofEnum(Class<?> type) throws NoSuchFieldException {
-        requirePlain(type, type.getDeclaredFields());
-        requirePlain(type, type.getDeclaredMethods());
+    private SimpleAdapter ofValueClass(Class<?> type, AccessibleObject jsonValue, String place) {
+        SimpleAdapter adapter = ValueClass.adapter(type, jsonValue, place);
+        for (Field field : ValueClass.members(type, Class::getDeclaredFields).toList()) {
+            if (!Modifier.isStatic(field.getModifiers()) && !isSimpleAndFinal(field, place)) {
+                throw refusal(
+                        place,
+                        "has @JsonValue and the field " + field.getName()
+                                + ". Give it only final fields of simple types, enums or other classes with @JsonValue");
+            }
+        }
+        return adapter;
+    }
+
+    private boolean isSimpleAndFinal(Field field, String place) {
+        boolean isSimple =
+                ++depth <= MAX_TYPE_DEPTH && of(field.getGenericType(), Map.of(), place) instanceof TextAdapter;
+        depth--;
+        return isSimple && Modifier.isFinal(field.getModifiers());
+    }
+
+    private static TypeAdapter ofEnum(Class<?> type, @Nullable AccessibleObject jsonValue) throws NoSuchFieldException {
+        SimpleAdapter code = jsonValue == null ? null : ValueClass.contentOf(jsonValue, type.getSimpleName());
         int since = annotations(type.getSimpleName(), type).since();
         List<?> constants = List.of(type.getEnumConstants());
         List<Label> labels = new ArrayList<>();
         for (Object constant : constants) {
             String name = ((Enum<?>) constant).name();
             String place = "the constant " + type.getSimpleName() + "." + name;
-            labels.add(annotations(place, type.getField(name)).label(name, since, place));
+            Label label = annotations(place, type.getField(name)).label(name, since, place);
+            if (jsonValue != null && code != null) {
+                Object content = ValueClass.read(jsonValue, constant);
+                if (content == null) {
+                    throw refusal(place, "has the @JsonValue null. Give it a value");
+                }
+                label = new Label(code.writer().apply(content), label.aliases(), label.since(), place);
+            }
+            labels.add(label);
         }
-        return new EnumAdapter(type, constants, distinct(labels));
+        return new EnumAdapter(type, constants, distinct(labels), code == null || code.isQuoted());
     }
 
     private TypeAdapter ofRecord(Class<?> type, List<TypeAdapter> arguments) throws ReflectiveOperationException {
@@ -264,7 +315,7 @@ final class TypeAdapters {
         return List.copyOf(labels);
     }
 
-    private static <T extends AccessibleObject> T open(T member, Class<?> owner) {
+    static <T extends AccessibleObject> T open(T member, Class<?> owner) {
         if (!member.trySetAccessible()) {
             throw refusal(
                     owner.getName(),

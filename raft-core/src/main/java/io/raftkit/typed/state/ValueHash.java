@@ -28,9 +28,10 @@ final class ValueHash {
         return switch (type) {
             case OptionalAdapter optional -> of(optional.content(), OptionalAdapter.unwrap(value));
             // The text of these has changed with JDK 19.
-            case TextAdapter _
-            when value instanceof Double || value instanceof Float ->
-                pair(1, Double.doubleToLongBits(((Number) value).doubleValue()));
+            case TextAdapter simple
+            when simple.plain(value) instanceof Number number
+                    && (number instanceof Double || number instanceof Float) ->
+                pair(1, Double.doubleToLongBits(number.doubleValue()));
             case TextAdapter simple -> ofText(simple.text(value, ReaderSchema.SELF));
             case CollectionAdapter collection -> ofElements(collection, (Collection<?>) value);
             case MapAdapter map -> ofEntries(map, value);
