@@ -143,6 +143,7 @@ public final class SimulateCommand implements Callable<Integer> {
             return Simulation.of(seed)
                     .stateMachine(KeyValueStore::new)
                     .commands(SimulateCommand::anyCommand)
+                    .maxCommandBytes(200) // so that some runs overload the nodes
                     .queries(random -> Queries.get(anyKey(random)))
                     .faults(faults)
                     .nodes(nodes)

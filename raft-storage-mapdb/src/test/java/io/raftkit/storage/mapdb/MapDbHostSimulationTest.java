@@ -54,6 +54,7 @@ class MapDbHostSimulationTest {
                 ? hosts.groups(2)
                         .durableStateMachine(directory -> new Words(MapDbState.open(directory, 1 << 18)))
                         .commands(MapDbStateSimulationTest::anyCommand)
+                        .maxCommandBytes(200)
                         .queries(Words::anyQuery)
                 : hosts;
     }

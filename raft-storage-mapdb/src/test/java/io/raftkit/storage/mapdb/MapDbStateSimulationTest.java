@@ -29,6 +29,7 @@ class MapDbStateSimulationTest {
         return Simulation.of(seed)
                 .durableStateMachine(directory -> new Words(MapDbState.open(directory, 1 << 18)))
                 .commands(MapDbStateSimulationTest::anyCommand)
+                .maxCommandBytes(200)
                 .queries(Words::anyQuery);
     }
 }

@@ -103,7 +103,8 @@ public final class Swarm implements Extension {
                         seed,
                         () -> new Swarm(seed, kinds, coverage),
                         settings -> settings.with(Math.max(leastSpares, settings.spares()), settings.drift()))
-                .commands(commandsOf(kinds));
+                .commands(commandsOf(kinds))
+                .maxCommandBytes(200);
     }
 
     /** The simulation of hosts with the features of a seed. It can run once. */
@@ -116,7 +117,8 @@ public final class Swarm implements Extension {
     /** The simulation of hosts with these features. It can run once. */
     public static HostSimulation ofHosts(long seed, Set<FeatureKind> kinds, Coverage coverage) {
         return Extended.hosts(seed, new Swarm(seed, kinds, coverage), kinds.contains(FeatureKind.STATE_ON_DISK))
-                .commands(commandsOf(kinds));
+                .commands(commandsOf(kinds))
+                .maxCommandBytes(200);
     }
 
     /** A range of seeds, and as many later ones as it takes for each feature to be drawn three times. */

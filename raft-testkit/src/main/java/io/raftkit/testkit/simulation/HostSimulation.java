@@ -87,7 +87,7 @@ public final class HostSimulation {
     /** Sets the generator of the commands that clients propose, each within {@link #maxCommandBytes}. */
     public HostSimulation commands(Function<RandomGenerator, Bytes> commands) {
         application = application.withCommands(commands);
-        return this;
+        return commandBytes == 0 ? maxCommandBytes(Simulation.LONGEST_COMMAND) : this;
     }
 
     /** Sets the length of the longest command, as {@link Simulation#maxCommandBytes} does. */
@@ -183,14 +183,15 @@ public final class HostSimulation {
     }
 
     private HostsUnderTest underTest(HostPlan plan) {
+        SystemUnderTest limited = application.withCommandsOf(commandBytes);
         if (state == State.BUILT_IN && plan.hasStatesOnDisk()) {
             Function<Path, StateMachine> onHeap = application.machines();
             return new HostsUnderTest(
-                    application.withMachines(directory -> new StateInFile(onHeap.apply(directory), directory)),
+                    limited.withMachines(directory -> new StateInFile(onHeap.apply(directory), directory)),
                     true,
                     log,
                     expectation);
         }
-        return new HostsUnderTest(application, state == State.ON_DISK, log, expectation);
+        return new HostsUnderTest(limited, state == State.ON_DISK, log, expectation);
     }
 }

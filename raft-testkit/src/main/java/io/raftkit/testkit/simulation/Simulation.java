@@ -54,6 +54,9 @@ import org.jspecify.annotations.Nullable;
  * network and event loops.
  */
 public final class Simulation {
+    /** The default limit of a real node. */
+    static final int LONGEST_COMMAND = RaftConfig.builder().build().maxCommandBytes();
+
     private final long seed;
     private SystemUnderTest systemUnderTest = SystemUnderTest.standard();
     private UnaryOperator<RunPlan> planChange = plan -> plan;
@@ -62,6 +65,7 @@ public final class Simulation {
     private UnaryOperator<String> replay;
     private @Nullable Consumer<Happening> listener;
     private Consumer<String> progress = line -> {};
+    private int commandBytes; // 0 for the built-in commands, which fit the drawn limits
     private Duration passing = Duration.ZERO;
     private @Nullable Path page;
     private @Nullable Path reports;
@@ -121,8 +125,7 @@ public final class Simulation {
 
     /** Sets the generator of the commands that clients propose, each within {@link #maxCommandBytes}. */
     public Simulation commands(Function<RandomGenerator, Bytes> commands) {
-        systemUnderTest = systemUnderTest.withCommands(commands);
-        return this;
+        return commandsAfter((random, results) -> commands.apply(random));
     }
 
     /**
@@ -132,20 +135,20 @@ public final class Simulation {
      */
     public Simulation commandsAfter(BiFunction<RandomGenerator, List<Bytes>, Bytes> commands) {
         systemUnderTest = systemUnderTest.withCommandsAfter(commands);
-        return this;
+        return commandBytes == 0 ? maxCommandBytes(LONGEST_COMMAND) : this;
     }
 
     /**
-     * Sets the length of the longest command, up to 1 MiB; default 200. The nodes' size limits are kept small, so that
-     * a run reaches them. A command above those limits fails the run.
+     * Sets the length of the longest command, up to the default of 1 MiB. A longer command fails the run. With a
+     * length of a few hundred bytes, some seeds give the nodes queues so small that they refuse commands as overloaded.
      */
     public Simulation maxCommandBytes(int bytes) {
-        checkCommandBytes(bytes);
-        return plan(plan -> plan.withCommandsOf(bytes));
+        commandBytes = checkCommandBytes(bytes);
+        return this;
     }
 
     static int checkCommandBytes(int bytes) {
-        if (bytes < 1 || bytes > 1 << 20) {
+        if (bytes < 1 || bytes > LONGEST_COMMAND) {
             throw new IllegalArgumentException("maxCommandBytes must be 1 byte to 1 MiB, but is " + bytes);
         }
         return bytes;
@@ -362,12 +365,12 @@ public final class Simulation {
 
     private SimulationRun prepare(Reduction kept, @Nullable HistoryExpectation expected) {
         SplittableRandom random = new SplittableRandom(seed);
-        RunPlan whole = planChange.apply(RunPlan.draw(random.split()));
+        RunPlan whole = planChange.apply(RunPlan.draw(random.split()).withCommandsOf(commandBytes));
         RunPlan plan = kept.applyTo(whole);
         SimulatedCluster cluster = new SimulatedCluster(
                 seed,
                 plan.settings(),
-                systemUnderTest.withExtension(extensions.get()),
+                systemUnderTest.withCommandsOf(commandBytes).withExtension(extensions.get()),
                 kept.schedule(),
                 replay.apply(kept.toString()),
                 random.split());

@@ -48,7 +48,6 @@ class LongCommandsTest {
                 .groups(2)
                 .stateMachine(Measuring::new)
                 .commands(random -> COMMAND)
-                .maxCommandBytes(COMMAND.length())
                 .run();
 
         assertThat(applied).containsExactly(COMMAND.length());
@@ -56,7 +55,22 @@ class LongCommandsTest {
 
     @Test
     void longerCommandFailsTheRunAndNamesTheSetting() {
-        assertThatThrownBy(cluster()::run).isInstanceOf(AssertionError.class).hasMessageContaining("maxCommandBytes");
+        assertThatThrownBy(cluster().maxCommandBytes(200)::run)
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContaining("a command of 4096 bytes, but maxCommandBytes is 200")
+                .hasMessageNotContaining("No Unexpected Error");
+        assertThatThrownBy(HostSimulation.of(1).maxCommandBytes(200).commands(random -> COMMAND)::run)
+                .hasMessageContaining("a command of 4096 bytes, but maxCommandBytes is 200")
+                .hasMessageNotContaining("No Unexpected Error");
+    }
+
+    @Test
+    void commandThatARealNodeAcceptsNeedsNoSetting() {
+        Bytes longest = Bytes.wrap(new byte[1 << 20]);
+
+        cluster().clients(1).commands(random -> longest).run();
+
+        assertThat(applied).containsExactly(longest.length());
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.raftkit.model.NodeId;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.testkit.simulation.observation.Observer;
+import io.raftkit.testkit.simulation.observation.Violation;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -59,6 +60,20 @@ public record SystemUnderTest(
 
     public SystemUnderTest withCommandsAfter(BiFunction<RandomGenerator, List<Bytes>, Bytes> others) {
         return new SystemUnderTest(machines, others, queries, stores, logs, oracles, applicationVersion, extension);
+    }
+
+    /** Makes a command of more than {@code bytes} fail the run, with a message that names the setting. 0 sets no limit. */
+    public SystemUnderTest withCommandsOf(int bytes) {
+        return withCommandsAfter((random, results) -> {
+            Bytes command = commands.apply(random, results);
+            if (bytes > 0 && command.length() > bytes) {
+                throw new Violation(
+                        "Commands Within Limit",
+                        "the test has generated a command of " + command.length() + " bytes, but maxCommandBytes is "
+                                + bytes + ". Raise it, up to 1 MiB, or generate shorter commands");
+            }
+            return command;
+        });
     }
 
     public SystemUnderTest withQueries(Function<RandomGenerator, Bytes> others) {
