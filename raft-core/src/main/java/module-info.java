@@ -71,7 +71,8 @@ module io.raftkit.core {
     exports io.raftkit.shapes to
             io.raftkit.coordination;
     exports io.raftkit.typed.state to
-            io.raftkit.snapshot;
+            io.raftkit.snapshot,
+            io.raftkit.testkit;
     exports io.raftkit.store to
             io.raftkit.storage.mapdb;
     exports io.raftkit.libraries to

@@ -46,7 +46,7 @@ final class CommandEffects {
         observed(machine, queries).apply(log.entries());
         observed(machines.get(), queries)
                 .apply(log.withPauseAt(log.length() / 2).entries());
-        TimeChecks.checkTimers(log, observed(machines.get(), queries), List.of());
+        TimeChecks.checkTimers(log, () -> observed(machines.get(), queries), TimeChecks.Compared.TIMERS);
     }
 
     /** A line for the {@link GapReport} for each kind without an effect. */

@@ -162,6 +162,17 @@ record CommandLog(long seed, List<Entry> entries, List<Bytes> queries) {
         return entries.size();
     }
 
+    /** Splits entries and queries into at most {@code count} consecutive logs. */
+    List<CommandLog> parts(int count) {
+        int size = Math.ceilDiv(length(), count);
+        List<CommandLog> parts = new ArrayList<>();
+        for (int start = 0; start < length(); start += size) {
+            int end = Math.min(length(), start + size);
+            parts.add(new CommandLog(seed, entries.subList(start, end), queries.subList(start, end)));
+        }
+        return parts;
+    }
+
     /** The entries before {@code position}, then up to ten following commands, 40 days later and without sessions. */
     CommandLog withPauseAt(int position) {
         List<Entry> paused = new ArrayList<>(before(position));

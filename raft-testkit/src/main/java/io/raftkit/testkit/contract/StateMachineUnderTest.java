@@ -5,6 +5,7 @@ import io.raftkit.model.TimedCommand;
 import io.raftkit.session.LostResults;
 import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateMachine;
+import io.raftkit.typed.state.StateType;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -157,6 +158,13 @@ final class StateMachineUnderTest {
 
     StateMachine.Capture capture() {
         return machine.capture();
+    }
+
+    /** Whether the state is declared, so that its captures differ only if the states do. */
+    boolean isDeclared() {
+        try (StateMachine.Capture capture = machine.capture()) {
+            return capture instanceof StateType.Captured;
+        }
     }
 
     /** Captures the current state, and returns its snapshot bytes. */

@@ -5,12 +5,13 @@ import io.raftkit.model.TimedCommand;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -26,68 +27,145 @@ final class TimeChecks {
     private static final Guarantee NOT_EARLY = new Guarantee("the command of a timer has no effect before its time");
     private static final Guarantee ENDS = new Guarantee("the command of a due timer removes or moves the timer");
     private static final Guarantee ONCE = new Guarantee("the command of a timer has no effect when it is repeated");
+    private static final Guarantee STALE = new Guarantee("the command of a timer has no effect after the timer was "
+            + "cancelled or moved: apply must check what is due");
 
     /** A state machine may round the due time of a timer up by this much. */
     private static final long ROUNDING_MILLIS = 1000;
 
+    private static final int PARTS = 20;
     private static final int TIMERS = 20;
     private static final int MAX_REPEATS = 100;
     private static final int CAPTURES = 4;
     private static final Pattern TIME = Pattern.compile("(?<!\\d)(\\d{13})(?!\\d)|\\d{4}-\\d\\d-\\d\\dT[\\d:.]{8,18}Z");
 
-    private TimeChecks() {}
+    private final CommandLog log;
+    private final StateMachineUnderTest machine;
+    private final List<Bytes> queries;
+    private final boolean comparesCaptures;
+    private CommandLog.Entry last;
+
+    /** Continues {@code log} after {@code last}, which {@code machine} has applied. */
+    private TimeChecks(CommandLog log, StateMachineUnderTest machine, Compared compared, CommandLog.Entry last) {
+        this.log = log;
+        this.machine = machine;
+        this.queries = compared == Compared.TIMERS
+                ? List.of()
+                : log.queries().stream().distinct().toList();
+        this.comparesCaptures = compared == Compared.CAPTURES || (compared == Compared.ANSWERS && machine.isDeclared());
+        this.last = last;
+    }
+
+    /** The evidence that a command has changed the state. Each constant includes the earlier ones. */
+    enum Compared {
+        TIMERS,
+        /** Includes the captures of a declared state. */
+        ANSWERS,
+        CAPTURES
+    }
 
     /**
-     * Applies at least half of the log, until a timer is pending. Then applies each timer's command before it is due,
-     * when it is due, and once more afterwards.
+     * Applies the log in parts. After each part, a copy of the state fires its timers, and then gets the timers'
+     * commands from before and during that part, which its commands may have cancelled or moved. The original gets no
+     * extra commands, so that the ids in later commands stay valid.
      */
-    static void checkTimers(CommandLog log, StateMachineUnderTest machine, List<Bytes> queries) {
-        for (int i = 0; i < log.length(); i++) {
-            CommandLog.Entry last = log.entries().get(i);
-            machine.apply(List.of(last));
-            if (i >= log.length() / 2 && machine.nextTimer().isPresent()) {
-                for (int fired = 0; fired < TIMERS && machine.nextTimer().isPresent(); fired++) {
-                    last = fire(log, machine, queries, last);
-                }
-                return;
+    static void checkTimers(CommandLog log, Supplier<StateMachineUnderTest> machines, Compared compared) {
+        StateMachineUnderTest original = machines.get();
+        StateMachineUnderTest copy = null;
+        Set<TimedCommand<Bytes>> earlier = new LinkedHashSet<>();
+        for (CommandLog part : log.parts(PARTS)) {
+            for (CommandLog.Entry entry : part.entries()) {
+                original.apply(List.of(entry));
+                original.nextTimer().ifPresent(earlier::add);
+            }
+            if (!earlier.isEmpty()) {
+                copy = copy == null ? machines.get() : copy;
+                Bytes state = original.captured();
+                copy.restore(state);
+                Set<TimedCommand<Bytes>> pending =
+                        new TimeChecks(log, copy, compared, part.entries().getLast()).fireAll();
+                copy.restore(state);
+                new TimeChecks(log, copy, compared, part.entries().getLast()).applyLate(earlier);
+                earlier = pending;
             }
         }
     }
 
-    /** Applies the next timer's command early, on time and once more. Returns the last entry that it applied. */
-    private static CommandLog.Entry fire(
-            CommandLog log, StateMachineUnderTest machine, List<Bytes> queries, CommandLog.Entry before) {
-        TimedCommand<Bytes> timer = machine.nextTimer().orElseThrow();
-        BooleanSupplier remains = () -> machine.nextTimer().equals(Optional.of(timer));
-        String where = log + ", for " + Guarantee.shown(timer.command()) + " at " + timer.dueAt();
-        VALID.check(!machine.check(timer.command()).isRefused(), where + ": it is refused");
-        CommandLog.Entry last = before;
-        if (timer.dueAt() > last.context().timestamp() + ROUNDING_MILLIS) {
-            last = last.then(0, timer.command());
-            machine.apply(List.of(last));
-            NOT_EARLY.check(
-                    remains.getAsBoolean(),
-                    where + ": the timer is gone at " + last.context().timestamp());
+    /** Applies the command of each earlier timer once its deadline has passed, and the timers that are due have fired. */
+    private void applyLate(Set<TimedCommand<Bytes>> earlier) {
+        for (TimedCommand<Bytes> timer : earlier.stream()
+                .sorted(Comparator.comparingLong(TimedCommand::dueAt))
+                .toList()) {
+            if (timer.dueAt() > last.context().timestamp()) {
+                // Another command advances the time, because a state machine may expire data at every command.
+                apply(timer.dueAt(), log.entries().getFirst().command());
+            }
+            for (int fired = 0; isTimerDue(); fired++) {
+                if (fired > log.length()) {
+                    return; // a periodic timer
+                }
+                TimedCommand<Bytes> due = machine.nextTimer().orElseThrow();
+                apply(due.dueAt(), due.command());
+            }
+            checkIgnored(STALE, timer);
         }
-        for (int repeats = 0; remains.getAsBoolean(); repeats++) {
-            ENDS.check(repeats < MAX_REPEATS, where + ": it is still due after " + repeats + " commands");
-            last = last.then(timer.dueAt(), timer.command());
-            machine.apply(List.of(last));
+    }
+
+    /** Applies the command of each timer early, on time and once more. Returns these timers. */
+    private Set<TimedCommand<Bytes>> fireAll() {
+        Set<TimedCommand<Bytes>> fired = new LinkedHashSet<>();
+        for (int i = 0; i < TIMERS && machine.nextTimer().isPresent(); i++) {
+            TimedCommand<Bytes> timer = machine.nextTimer().orElseThrow();
+            VALID.check(!machine.check(timer.command()).isRefused(), where(timer) + ": it is refused");
+            checkIgnored(NOT_EARLY, timer);
+            for (int repeats = 0; machine.nextTimer().equals(Optional.of(timer)); repeats++) {
+                ENDS.check(repeats < MAX_REPEATS, where(timer) + ": it is still due after " + repeats + " commands");
+                apply(timer.dueAt(), timer.command());
+            }
+            checkIgnored(ONCE, timer);
+            fired.add(timer);
         }
-        long now = last.context().timestamp();
-        if (machine.nextTimer()
-                .filter(next -> next.dueAt() <= now + ROUNDING_MILLIS)
-                .isEmpty()) {
-            Optional<TimedCommand<Bytes>> following = machine.nextTimer();
-            List<Bytes> answers = machine.ask(queries);
-            last = last.then(now, timer.command());
-            machine.apply(List.of(last));
-            NOT_EARLY.check(
-                    following.isEmpty() || following.equals(machine.nextTimer()),
-                    where + ": a repetition changes the following timer");
-            ONCE.checkEqual(where + ": answer", answers, machine.ask(queries));
+        return fired;
+    }
+
+    /**
+     * Unless a timer is due, applies a timer's command at the time of the last entry, and checks that it has no effect.
+     * A capture counts only if a repetition leaves it alone, because a state may record the index or number of commands.
+     */
+    private void checkIgnored(Guarantee guarantee, TimedCommand<Bytes> timer) {
+        if (isTimerDue()) {
+            return;
         }
-        return last;
+        String where = where(timer) + ", applied at " + last.context().timestamp()
+                + " while no timer is due (to allow a harmless change, override queriesShowIgnoredCommands)";
+        List<Bytes> answers = machine.ask(queries);
+        Bytes before = state();
+        apply(0, timer.command());
+        guarantee.checkEqual(where + ": answer", answers, machine.ask(queries));
+        Bytes after = state();
+        if (!after.equals(before)) {
+            apply(0, timer.command());
+            guarantee.check(!state().equals(after), where + ": it changes the state");
+        }
+    }
+
+    private Bytes state() {
+        return comparesCaptures ? machine.captured() : Bytes.EMPTY;
+    }
+
+    private boolean isTimerDue() {
+        return machine.nextTimer()
+                .filter(next -> next.dueAt() <= last.context().timestamp() + ROUNDING_MILLIS)
+                .isPresent();
+    }
+
+    private void apply(long timestamp, Bytes command) {
+        last = last.then(timestamp, command);
+        machine.apply(List.of(last));
+    }
+
+    private String where(TimedCommand<Bytes> timer) {
+        return log + ", for " + Guarantee.shown(timer.command()) + " at " + timer.dueAt();
     }
 
     /**

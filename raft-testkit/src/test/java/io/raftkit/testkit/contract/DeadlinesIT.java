@@ -129,6 +129,24 @@ class DeadlinesIT {
         }
     }
 
+    static final class RingsAgain extends OfAlarms {
+        @Override
+        protected StateMachine create() {
+            return new Alarms() {
+                private long rangAt;
+
+                @Override
+                public Bytes apply(ApplyContext context, Bytes command) {
+                    boolean isRepeated = command.equals(RING) && context.timestamp() == rangAt;
+                    int before = pending.size();
+                    Bytes result = super.apply(isRepeated ? at(Long.MAX_VALUE) : context, command);
+                    rangAt = pending.size() < before ? context.timestamp() : 0;
+                    return result;
+                }
+            };
+        }
+    }
+
     @Test
     void correctTimersPass() {
         assertThat(ContractRun.of(Correct.class).complaints()).isEmpty();
@@ -143,7 +161,8 @@ class DeadlinesIT {
                         "restore recreates"),
                 Arguments.of(RingsEarly.class, TIMERS, "before its time"),
                 Arguments.of(NeverRings.class, TIMERS, "removes or moves"),
-                Arguments.of(CountsEachRing.class, TIMERS, "when it is repeated"));
+                Arguments.of(CountsEachRing.class, TIMERS, "before its time"),
+                Arguments.of(RingsAgain.class, TIMERS, "when it is repeated"));
     }
 
     @ParameterizedTest
