@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
+import io.raftkit.model.TimedCommand;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.testkit.contract.StateMachineContract;
@@ -12,6 +13,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
@@ -22,7 +24,9 @@ public class CoordinationStateContractTest extends StateMachineContract {
     /** The index at which the feature level rises. */
     private static final long REVISED_FROM = 20;
 
-    /** The first byte of a command is its session, or 0 if the session in the second byte ends. */
+    private static final byte TIMER = -1;
+
+    /** The first byte of a command is its session, {@link #TIMER}, or 0 if the session in the second byte ends. */
     private static final class WithSessions implements StateMachine {
         /** Its clock must not matter. */
         private final CoordinationState state = new CoordinationState(new SplittableRandom()::nextLong);
@@ -37,11 +41,16 @@ public class CoordinationStateContractTest extends StateMachineContract {
                     context.index(),
                     context.term(),
                     context.timestamp(),
-                    command.at(0),
+                    command.at(0) == TIMER ? 0 : command.at(0),
                     0,
                     context.publisher(),
                     context.index() < REVISED_FROM ? Levels.SESSIONS : Levels.NEWEST);
             return state.apply(ofSession, command.slice(1));
+        }
+
+        @Override
+        public Optional<TimedCommand<Bytes>> nextTimer() {
+            return state.nextTimer().map(timer -> new TimedCommand<>(timer.dueAt(), prefixed(TIMER, timer.command())));
         }
 
         @Override
@@ -74,6 +83,10 @@ public class CoordinationStateContractTest extends StateMachineContract {
     protected Bytes anyCommand(RandomGenerator random) {
         byte session = (byte) random.nextInt(5);
         Bytes command = session == 0 ? Bytes.wrap(new byte[] {(byte) random.nextInt(1, 5)}) : ofSession(random);
+        return prefixed(session, command);
+    }
+
+    private static Bytes prefixed(byte session, Bytes command) {
         byte[] encoded = new byte[1 + command.length()];
         encoded[0] = session;
         command.copyTo(encoded, 1);
