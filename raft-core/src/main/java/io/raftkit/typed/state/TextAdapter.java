@@ -11,7 +11,7 @@ sealed interface TextAdapter extends TypeAdapter permits SimpleAdapter, EnumAdap
 
     Object parse(String text) throws IOException;
 
-    /** The value as an instance of {@link #type}: the content of a {@link ValueClass}, and otherwise the value itself. */
+    /** The value as an instance of {@link #type}: the content of a {@link ValueClass}, or else the value itself. */
     default @Nullable Object plain(@Nullable Object value) {
         return value;
     }

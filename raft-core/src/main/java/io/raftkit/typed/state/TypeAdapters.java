@@ -165,7 +165,7 @@ final class TypeAdapters {
                 throw refusal(
                         place,
                         "has @JsonValue and the field " + field.getName()
-                                + ". Give it only final fields of simple types, enums or other classes with @JsonValue");
+                                + ". Give it only final fields of simple types, enums or classes with @JsonValue");
             }
         }
         return adapter;

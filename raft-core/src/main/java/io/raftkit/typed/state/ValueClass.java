@@ -39,7 +39,7 @@ record ValueClass(AccessibleObject accessor, Executable creator) {
                 .flatMap(each -> Arrays.stream(declared.apply(each)));
     }
 
-    /** The adapter for the values of {@code accessor}, with a boxed type, because the object around them may be null. */
+    /** The adapter for the values of {@code accessor}, boxed because the object around them may be null. */
     static SimpleAdapter contentOf(AccessibleObject accessor, String place) {
         SimpleAdapter content = SimpleAdapter.boxed(
                 accessor instanceof Field field ? field.getType() : ((Method) accessor).getReturnType());

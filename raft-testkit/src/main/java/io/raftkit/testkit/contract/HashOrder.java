@@ -24,9 +24,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds a dependence on the order of a {@code HashMap} or {@code HashSet}. That order depends on the size that the table
- * once had, and on the order of insertion, and a restore changes both. The few keys of a test rarely show that, so
- * this class replaces the collections in a state machine's fields by linked copies.
+ * Finds a dependence on the order of a {@code HashMap} or {@code HashSet}. That order depends on the table's former
+ * size and on the order of insertion, and a restore changes both. The few keys of a test rarely show that, so this
+ * class replaces the collections in a state machine's fields by linked copies.
  *
  * <p>One machine gets copies in the same order, and another in reverse. Both are compared with each other instead of
  * with the original, because a view of a replaced collection goes stale, which is no fault of the state machine.
@@ -44,7 +44,7 @@ final class HashOrder {
     /** The jars or directories of the state machines. Objects of other libraries stay as they are. */
     private final Set<ProtectionDomain> application = new HashSet<>();
 
-    private final Map<Object, Object> visited = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, Object> visited = new IdentityHashMap<>();
     private final Queue<Object> open = new ArrayDeque<>();
 
     private HashOrder(boolean reverses) {

@@ -91,7 +91,7 @@ final class TimeChecks {
         }
     }
 
-    /** Applies the command of each earlier timer once its deadline has passed, and the timers that are due have fired. */
+    /** Applies the command of each earlier timer once its deadline has passed, and all due timers have fired. */
     private void applyLate(Set<TimedCommand<Bytes>> earlier) {
         for (TimedCommand<Bytes> timer : earlier.stream()
                 .sorted(Comparator.comparingLong(TimedCommand::dueAt))
@@ -130,7 +130,7 @@ final class TimeChecks {
 
     /**
      * Unless a timer is due, applies a timer's command at the time of the last entry, and checks that it has no effect.
-     * A capture counts only if a repetition leaves it alone, because a state may record the index or number of commands.
+     * A capture counts only if a repetition leaves it alone, because a state may record an index or count commands.
      */
     private void checkIgnored(Guarantee guarantee, TimedCommand<Bytes> timer) {
         if (isTimerDue()) {

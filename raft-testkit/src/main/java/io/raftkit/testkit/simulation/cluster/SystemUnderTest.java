@@ -62,7 +62,7 @@ public record SystemUnderTest(
         return new SystemUnderTest(machines, others, queries, stores, logs, oracles, applicationVersion, extension);
     }
 
-    /** Makes a command of more than {@code bytes} fail the run, with a message that names the setting. 0 sets no limit. */
+    /** Makes a command of more than {@code bytes} fail the run, and name the setting. 0 sets no limit. */
     public SystemUnderTest withCommandsOf(int bytes) {
         return withCommandsAfter((random, results) -> {
             Bytes command = commands.apply(random, results);
