@@ -172,7 +172,8 @@ public final class Boundaries {
                             "runtime.TypedCommand",
                             "consensus.CommandStamp",
                             "session.LostResults",
-                            "session.SessionRequest")),
+                            "session.SessionRequest",
+                            "typed.state.StateType")),
             Map.entry(
                     "raft-bench",
                     Set.of(
