@@ -14,6 +14,7 @@ import com.google.protobuf.WireFormat;
 import io.raftkit.model.Bytes;
 import io.raftkit.shapes.ApplyScope;
 import io.raftkit.shapes.Described;
+import io.raftkit.shapes.SnapshotScope;
 import io.raftkit.typed.json.CommandScope;
 import java.io.IOException;
 import java.util.BitSet;
@@ -30,12 +31,14 @@ import org.jspecify.annotations.Nullable;
  *         .since(2, Deposit.getDescriptor().findFieldByName("note"));
  * }</pre>
  *
- * <p>Unlike protobuf itself, it refuses unknown fields and enum values, because other nodes may know them and act on
- * them. A field whose number is {@code reserved} counts as removed, and is dropped. Extensions count as unknown.
+ * <p>Unlike protobuf itself, it refuses unknown fields and enum values in commands and queries, because other nodes may
+ * know them and act on them. A field whose number is {@code reserved} counts as removed, and is dropped. So is any
+ * unknown field of a command that an earlier version of the application has checked. Extensions count as unknown.
  * Messages nest at most 100 deep.
  *
- * <p>Any other unknown field is dropped only from a command that an earlier version of the application has checked, and
- * from results, answers and events. There, as in protobuf itself, a new case of a {@code oneof} reads as not set. An
+ * <p>Results, answers and events keep their unknown fields, as in protobuf itself. A client may send such a message
+ * back in a command, which the server then checks. A message that consists of one {@code oneof} fails on a case that
+ * it does not know. In any other message, a new case looks like a new field: the {@code oneof} reads as not set. An
  * unknown enum value is always refused.
  *
  * <p>A removed kind of command must not be applied as an empty command. So a command or query is refused if one of its
@@ -119,7 +122,8 @@ public final class ProtobufCodec<T extends Message> implements Codec<T> {
                 throw new IOException("required fields are missing: " + value.getInitializationErrorString());
             }
             byte[] encoded = value.toByteArray();
-            new Scan(encoded, false).message(type, 1);
+            // A client may send back the unknown fields of a result, but a restore would refuse them in a snapshot.
+            new Scan(encoded, isOutsideState() && SnapshotScope.current() == null).message(type, 1);
             return Bytes.wrap(encoded);
         } catch (IOException e) {
             throw new IllegalArgumentException("a " + type.getName() + " cannot be written: " + e.getMessage(), e);
@@ -152,6 +156,14 @@ public final class ProtobufCodec<T extends Message> implements Codec<T> {
     }
 
     /**
+     * Whether this thread neither reads a command nor changes the replicated state. A state machine on bytes decodes
+     * its commands inside apply, without a {@link CommandScope}.
+     */
+    private static boolean isOutsideState() {
+        return !CommandScope.isEntered() && !ApplyScope.isEntered();
+    }
+
+    /**
      * Scans the encoded bytes of one message. Inspecting the parsed message is not enough: parsing hides a field that
      * has its default value or is overwritten, yet an older node would see that field as unknown.
      */
@@ -159,6 +171,7 @@ public final class ProtobufCodec<T extends Message> implements Codec<T> {
         private final byte[] encoded;
         private final CodedInputStream in;
         private final boolean ignoresUnknown;
+        private final boolean keepsUnknown;
         private boolean hasRemoved;
         private int version;
 
@@ -166,6 +179,7 @@ public final class ProtobufCodec<T extends Message> implements Codec<T> {
             this.encoded = encoded;
             this.in = CodedInputStream.newInstance(encoded);
             this.ignoresUnknown = ignoresUnknown;
+            this.keepsUnknown = ignoresUnknown && isOutsideState();
         }
 
         T read() {
@@ -190,7 +204,7 @@ public final class ProtobufCodec<T extends Message> implements Codec<T> {
                 FieldDescriptor field = message.findFieldByNumber(number);
                 if (field == null) {
                     skipRemoved(message, tag);
-                    removed = mayBeCaseOfCommand(message, number) ? number : removed;
+                    removed = mayBeCase(message, number) ? number : removed;
                 } else {
                     note(field);
                     field(field, tag, depth);
@@ -202,16 +216,19 @@ public final class ProtobufCodec<T extends Message> implements Codec<T> {
             }
             if (removed != 0 && chosen.cardinality() < message.getRealOneofs().size()) {
                 throw new IOException(message.getName() + " has no field " + removed + ", which may be the missing"
-                        + " case of a oneof. If the field is still in use, declare it as deprecated instead of"
-                        + " removing it");
+                        + " case of a oneof. If the field is new, upgrade this program. If it is still in use,"
+                        + " declare it as deprecated instead of removing it");
             }
         }
 
-        /** Whether dropping the field could turn a removed kind of command into an empty command. */
-        private boolean mayBeCaseOfCommand(Descriptor message, int number) {
-            // A state machine on bytes decodes its commands inside apply, without a CommandScope.
-            boolean isResult = ignoresUnknown && !CommandScope.isEntered() && !ApplyScope.isEntered();
-            return !isResult && (described == null || !described.wasOutsideOneofs(message, number));
+        /** Whether an unknown field counts as a case of a {@code oneof}, whose loss must not go unnoticed. */
+        private boolean mayBeCase(Descriptor message, int number) {
+            if (keepsUnknown) {
+                return message.getRealOneofs().size() == 1
+                        && message.getRealOneofs().getFirst().getFieldCount()
+                                == message.getFields().size();
+            }
+            return described == null || !described.wasOutsideOneofs(message, number);
         }
 
         private static boolean isEnd(int tag) {
@@ -226,7 +243,7 @@ public final class ProtobufCodec<T extends Message> implements Codec<T> {
                 throw new IOException(message.getName() + " has no field " + number);
             }
             in.skipField(tag);
-            hasRemoved = true;
+            hasRemoved = !keepsUnknown;
         }
 
         private void field(FieldDescriptor field, int tag, int depth) throws IOException {

@@ -16,8 +16,10 @@ import com.google.protobuf.Type;
 import com.google.protobuf.Value;
 import io.raftkit.model.Bytes;
 import io.raftkit.shapes.ApplyScope;
+import io.raftkit.shapes.SnapshotScope;
 import java.io.IOException;
 import java.util.HexFormat;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -74,17 +76,64 @@ class ProtobufCodecTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> types.check(encoded))
                 .withMessageContaining("Field has no field 15");
-        assertThat(types.decodeEarlier(encoded))
+        assertThat(Flavour.earlierCommand(types, encoded))
                 .isEqualTo(Type.newBuilder()
                         .addFields(Field.newBuilder().setNumber(1))
                         .build());
     }
 
+    private static <T> T result(Codec<T> codec, Bytes encoded) {
+        return new Protocol<>(Codec.TEXT, Codec.TEXT, codec).result(Answers.done(encoded));
+    }
+
     @Test
-    void resultWithAnUnsetOneofMayGainAField() {
-        assertThat(new Protocol<>(Codec.TEXT, Codec.TEXT, values).result(Answers.done(hex("7801"))))
-                .isEqualTo(Value.getDefaultInstance());
-        assertThat(values.decodeEarlier(hex("7801"))).isEqualTo(Value.getDefaultInstance());
+    void resultsAndEventsKeepUnknownFieldsAtAnyDepth() throws IOException {
+        Bytes encoded = hex("12 04 1801 7801 7802"); // fields { number: 1, 15: 1 } 15: 2
+        Type whole = Type.parseFrom(encoded.toByteArray());
+
+        assertThat(result(types, encoded)).isEqualTo(whole);
+        assertThat(types.decodeEarlier(encoded)).isEqualTo(whole);
+        assertThat(ApplyScope.run(() -> types.decodeEarlier(encoded)).getSerializedSize())
+                .as("apply reads as in earlier releases")
+                .isEqualTo(4);
+    }
+
+    @Test
+    void clientMaySendAResultBackWithTheFieldsThatItDoesNotKnow() {
+        Bytes encoded = hex("12 04 1801 7801");
+        Type received = result(types, encoded);
+
+        assertThat(new Protocol<>(types, Codec.TEXT, types).command(received)).isEqualTo(encoded);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> ApplyScope.run(() -> types.encode(received)))
+                .withMessageContaining("Field has no field 15");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new SnapshotScope(1, 1, Map.of()).run(() -> types.encode(received)))
+                .withMessageContaining("Field has no field 15");
+    }
+
+    @Test
+    void resultWithAnUnsetOneofAndOtherFieldsMayGainAField() {
+        Codec<DynamicMessage> receipts = ProtobufShapeTest.codec("field { name: 'paid' number: 1 type: TYPE_INT64 }"
+                + " oneof_decl { name: 'problem' } field { name: 'code' number: 2 type: TYPE_INT64 oneof_index: 0 }");
+
+        assertThat(result(receipts, hex("7801")).getUnknownFields().hasField(15))
+                .isTrue();
+    }
+
+    @Test
+    void messageOfOneOneofFailsOnACaseThatItDoesNotKnow() {
+        Codec<ListValue> lists = ProtobufCodec.of(ListValue.getDefaultInstance());
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> result(values, hex("7801")))
+                .withMessageContainingAll("Value has no field 15", "upgrade");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> lists.decodeEarlier(hex("0a02 7801")))
+                .withMessageContaining("Value has no field 15");
+        assertThat(result(values, hex("2001 7801")).getBoolValue())
+                .as("a known case beside a new field")
+                .isTrue();
     }
 
     @Test
