@@ -5,7 +5,6 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.fixtures.Alarms;
-import io.raftkit.fixtures.Text;
 import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
@@ -353,25 +352,5 @@ class TimersTest {
         cluster.awaitLeaderOtherThan(cluster.leaderId());
         assertThat(risks(leader)).isEmpty();
         assertThat(leader.timerLateness()).isZero();
-    }
-
-    @Test
-    void wrapperThatHidesAnOverdueTimerIsNamed() {
-        start(
-                Alarms::new,
-                (node, state) -> node.stateMachine(new Text() {
-                    @Override
-                    public Bytes apply(ApplyContext context, Bytes command) {
-                        return state.apply(context, command);
-                    }
-                }));
-        set(ofSeconds(1));
-
-        cluster.pass(ofSeconds(65));
-
-        assertThat(risks(cluster.leader()))
-                .singleElement()
-                .asString()
-                .contains("TimersTest$", "must pass on nextTimer()");
     }
 }

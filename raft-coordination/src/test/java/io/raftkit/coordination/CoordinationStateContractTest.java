@@ -28,6 +28,11 @@ public class CoordinationStateContractTest extends StateMachineContract {
         private final CoordinationState state = new CoordinationState(new SplittableRandom()::nextLong);
 
         @Override
+        public List<?> wrappedStateMachines() {
+            return List.of(); // it calls sessionEnded itself
+        }
+
+        @Override
         public Bytes apply(ApplyContext context, Bytes command) {
             if (command.at(0) == 0) {
                 state.sessionEnded(context, command.at(1));

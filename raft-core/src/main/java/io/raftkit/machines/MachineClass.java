@@ -6,7 +6,6 @@ import io.raftkit.spi.TimerSource;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -18,8 +17,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The reflection behind {@link MachineStack}: which optional methods the class of a state machine implements. If
- * reflection cannot tell, as for a JDK proxy, a method is in neither {@code inherited} nor {@code overridden}.
+ * The reflection behind {@link MachineStack}: which optional methods the class of a state machine implements. A
+ * JDK proxy overrides them all. If reflection fails, a method is in neither {@code inherited} nor {@code overridden}.
  *
  * @param optional the names of the default methods in its state machine interfaces, typed or not
  * @param hasOwnApply whether the application, and not RaftKit, implements its {@code apply}
@@ -28,9 +27,6 @@ record MachineClass(Set<String> optional, Set<String> inherited, Set<String> ove
     /** RaftKit's wrappers, which pass the same bytes to the inner {@code check} and {@code apply}. */
     private static final Pattern SHIPPED_WRAPPERS =
             Pattern.compile("io\\.raftkit\\.(StateMachines|spi\\.ForwardingStateMachine|testkit\\..*)");
-
-    /** Follows the name of the enclosing class in the name of a lambda's class. */
-    private static final Pattern LAMBDA = Pattern.compile("\\$\\$Lambda");
 
     private static final Set<String> PACKAGES = Set.of("io.raftkit.spi", "io.raftkit.typed");
 
@@ -61,7 +57,7 @@ record MachineClass(Set<String> optional, Set<String> inherited, Set<String> ove
                             method.getName().equals("apply") && Arrays.equals(method.getParameterTypes(), parameters))
                     .map(method -> method.getDeclaringClass().getName())
                     .noneMatch(SHIPPED_WRAPPERS.asMatchPredicate());
-            return new MachineClass(optional, inherited, Proxy.isProxyClass(type) ? Set.of() : overridden, hasOwnApply);
+            return new MachineClass(optional, inherited, overridden, hasOwnApply);
         } catch (NoClassDefFoundError e) { // a signature names an optional library that is absent
             return new MachineClass(optional, Set.of(), Set.of(), true);
         }
@@ -78,6 +74,7 @@ record MachineClass(Set<String> optional, Set<String> inherited, Set<String> ove
 
     private static Set<String> defaultsAmong(Stream<Method> methods) {
         return methods.filter(method -> method.isDefault() && isMachineInterface(method.getDeclaringClass()))
+                .filter(method -> !(method.getName().equals("checkProposal") && method.getParameterCount() == 0))
                 .map(Method::getName)
                 .collect(Collectors.toSet());
     }
@@ -88,45 +85,13 @@ record MachineClass(Set<String> optional, Set<String> inherited, Set<String> ove
                 && PACKAGES.contains(type.getPackageName());
     }
 
-    /**
-     * The class of the capture that a state machine returns, typed or not. Empty if it cannot capture its state now.
-     */
-    static Optional<Class<?>> captureOf(Object machine) {
-        Optional<Method> method = supertypesOf(machine.getClass())
-                .filter(MachineClass::isMachineInterface)
-                .flatMap(each -> Stream.of(each.getMethods()))
-                .filter(each -> each.getName().equals("capture"))
-                .findFirst();
-        if (method.isEmpty()) {
-            return Optional.empty();
-        }
-        try (StateMachine.Capture capture = (StateMachine.Capture) method.get().invoke(machine)) {
-            return Optional.of(capture.getClass());
-        } catch (ReflectiveOperationException | RuntimeException e) {
-            return Optional.empty();
-        }
-    }
-
-    /** Whether this class of captures is defined by a state machine, or by an object in its fields that is none. */
-    static boolean defines(Object machine, Class<?> capture) {
-        Class<?> enclosing = capture.getEnclosingClass();
-        String origin = enclosing == null ? LAMBDA.split(capture.getName(), 2)[0] : enclosing.getName();
-        boolean isOfStore = capture.getPackageName().startsWith("io.raftkit.storage.");
-        return Stream.concat(
-                        Stream.of(machine),
-                        fieldsOf(machine, Object.class).stream().filter(value -> !(value instanceof TimerSource)))
-                .flatMap(owner -> Stream.concat(Stream.of(owner.getClass()), supertypesOf(owner.getClass())))
-                .anyMatch(type -> type.getName().equals(origin)
-                        || (isOfStore && type.getPackageName().equals(capture.getPackageName())));
-    }
-
-    /** The values of an object's accessible instance fields that are declared with this type or a subtype. */
-    static List<Object> fieldsOf(Object layer, Class<?> wanted) {
+    /** The values of an object's accessible instance fields that hold objects. */
+    static List<Object> fieldsOf(Object layer) {
         List<Object> values = new ArrayList<>();
         try {
             for (Class<?> type = layer.getClass(); type != null; type = type.getSuperclass()) {
                 for (Field field : type.getDeclaredFields()) {
-                    if (wanted.isAssignableFrom(field.getType())
+                    if (!field.getType().isPrimitive()
                             && !Modifier.isStatic(field.getModifiers())
                             && field.trySetAccessible()) {
                         Optional.ofNullable(field.get(layer)).ifPresent(values::add);

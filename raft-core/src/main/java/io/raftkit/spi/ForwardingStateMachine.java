@@ -20,15 +20,8 @@ import java.util.OptionalInt;
  * <p>The node finds the delegate's schemas, {@link RiskSource}, {@link Verifiable} and {@link StateRows} through {@link
  * #wrappedStateMachines}, so the wrapper need not implement those interfaces.
  *
- * <p>A wrapper that implements only the required methods of {@code StateMachine} disables schema checks, timers and the
- * other optional methods. A node refuses to start with a wrapper that omits {@link #nextTimer} or {@link #sessionEnded}
- * although the inner state machine needs it. A state machine counts as such a wrapper if it returns the inner one from
- * {@link #wrappedStateMachines}, or holds it in a field and returns its capture. For any other omission towards a state
- * machine in a field, the node reports a {@code SETUP} risk. To omit a method on purpose, override it. These checks
- * cannot look into a collection, a lambda, a proxy, or a package that your module does not open.
- *
  * <p>If a wrapper did not delegate {@code sessionEnded} before, delegating it changes how the log is applied. In an
- * existing cluster, guard the new call with an application version.
+ * existing cluster, override that method, and call {@code super} only from a new application version on.
  */
 public abstract class ForwardingStateMachine implements StateMachine, AutoCloseable {
     private final StateMachine delegate;

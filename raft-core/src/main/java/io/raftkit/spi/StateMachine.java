@@ -5,7 +5,6 @@ import io.raftkit.model.Levels;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
@@ -62,7 +61,7 @@ import java.util.function.Consumer;
  * <p>So keep no state in a {@link ThreadLocal}, and hold no lock from one call to the next. {@link DurableStateMachine}
  * has the rule for transactions.
  */
-public interface StateMachine extends TimerSource<Bytes> {
+public interface StateMachine extends TimerSource<Bytes>, StateMachineLayer {
     /**
      * Applies a committed command.
      *
@@ -129,14 +128,6 @@ public interface StateMachine extends TimerSource<Bytes> {
      * session held. Called like {@link #apply}, at the same place in the log on every server.
      */
     default void sessionEnded(ApplyContext context, long session) {}
-
-    /**
-     * The state machines, typed or not, to which this state machine delegates; none by default. A wrapper returns them,
-     * so that a node refuses to start with an instance that another node uses or has used. May be called on any thread.
-     */
-    default List<?> wrappedStateMachines() {
-        return List.of();
-    }
 
     /**
      * The part of a result that must be equal on all servers; by default all of it. The leader compares checksums of

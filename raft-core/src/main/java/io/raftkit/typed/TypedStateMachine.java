@@ -4,6 +4,7 @@ import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Capture;
+import io.raftkit.spi.StateMachineLayer;
 import io.raftkit.spi.TimerSource;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,7 +19,7 @@ import java.util.Optional;
  * @param <Q> the type of queries
  * @param <R> the result type of commands and queries
  */
-public interface TypedStateMachine<C, Q, R> extends TimerSource<C> {
+public interface TypedStateMachine<C, Q, R> extends TimerSource<C>, StateMachineLayer {
     /** Applies a committed command. See {@link StateMachine#apply}. */
     R apply(ApplyContext context, C command);
 
@@ -29,9 +30,20 @@ public interface TypedStateMachine<C, Q, R> extends TimerSource<C> {
      * <p>Called on the threads of clients, concurrently with all other methods: it must not use the state, and must not
      * block. See {@link StateMachine#check}. {@link #apply} still gets the commands that an earlier build has accepted.
      *
+     * <p>Called only if your class overrides it. For a proxy, such as Spring's, the class of its target decides.
+     *
      * @throws IllegalArgumentException if the command is not valid; the client gets the message
      */
     default void checkProposal(C command) {}
+
+    /**
+     * Internal: whether the class of this object overrides {@link #checkProposal(Object)}. A proxy is asked once, and
+     * delegates the question to its target. The name is the same, so that a proxy that intercepts the check itself
+     * also intercepts the question: unless the answer is false, the proxy gets each command to check.
+     */
+    default boolean checkProposal() {
+        return ProtocolStateMachine.overridesCheck(getClass());
+    }
 
     /** Answers a query without changing the state. See {@link StateMachine#query}. */
     R query(Q query);

@@ -96,6 +96,11 @@ class TwoStepQueriesTest {
         }
 
         @Override
+        public List<?> wrappedStateMachines() {
+            return List.of(inner);
+        }
+
+        @Override
         public Bytes query(Bytes query) {
             return inner.query(query);
         }

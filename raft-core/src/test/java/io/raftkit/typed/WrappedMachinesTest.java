@@ -4,29 +4,48 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.RaftNode;
+import io.raftkit.Session;
 import io.raftkit.StateMachines;
 import io.raftkit.fixtures.Alarms;
 import io.raftkit.fixtures.Echo;
 import io.raftkit.fixtures.Text;
+import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.fixtures.VirtualHosts;
 import io.raftkit.machines.MachineStack;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Levels;
 import io.raftkit.model.Risk;
+import io.raftkit.runtime.state.ApplicationState;
+import io.raftkit.spi.DurableStateMachine.Commit;
 import io.raftkit.spi.ForwardingStateMachine;
 import io.raftkit.spi.StateMachine;
-import io.raftkit.spi.Verifiable;
-import io.raftkit.spi.Verifier;
+import io.raftkit.spi.StateMachine.ApplyContext;
+import io.raftkit.spi.StateMachine.Capture;
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A wrapper either keeps the safeguards of the state machine inside it, or is reported. */
+/** A wrapper declares what it wraps, and either keeps the safeguards of those state machines or is reported. */
 class WrappedMachinesTest extends DepositVersions {
-    /** Has only the required methods. */
-    private record Minimal(StateMachine inner) implements StateMachine {
+    private static final Protocol<String, String, String> TEXT = new Protocol<>(Codec.TEXT, Codec.TEXT, Codec.TEXT);
+
+    /** Has only the required methods, and does not declare what it wraps. */
+    private static class Undeclared implements StateMachine {
+        final StateMachine inner;
+
+        Undeclared(StateMachine inner) {
+            this.inner = inner;
+        }
+
         @Override
         public Bytes apply(ApplyContext context, Bytes command) {
             return inner.apply(context, command);
@@ -48,13 +67,36 @@ class WrappedMachinesTest extends DepositVersions {
         }
     }
 
-    private static final class Complete extends ForwardingStateMachine {
+    private static final class Minimal extends Undeclared {
+        Minimal(StateMachine inner) {
+            super(inner);
+        }
+
+        @Override
+        public List<?> wrappedStateMachines() {
+            return List.of(inner);
+        }
+    }
+
+    /** Works as a wrapper without a declaration did in 0.10.0. */
+    private static final class Opaque extends Undeclared {
+        Opaque(StateMachine inner) {
+            super(inner);
+        }
+
+        @Override
+        public List<?> wrappedStateMachines() {
+            return List.of();
+        }
+    }
+
+    private static class Complete extends ForwardingStateMachine {
         Complete(StateMachine inner) {
             super(inner);
         }
     }
 
-    private UnaryOperator<StateMachine> wrapper = Minimal::new;
+    private UnaryOperator<StateMachine> wrapper = Opaque::new;
 
     @Override
     <C> StateMachine machine(String id, Version<C> version) {
@@ -66,23 +108,24 @@ class WrappedMachinesTest extends DepositVersions {
     }
 
     @Test
-    void wrapperThatDisablesTheSchemaChecksIsARiskFromTheFirstStart() {
+    void wrapperThatDisablesTheChecksIsARiskFromTheFirstStart() {
+        wrapper = Minimal::new;
         startAll(PLAIN, 1);
 
         assertThat(cluster.node("n3").risks()).map(Risk::kind).containsExactly(Risk.Kind.SETUP);
         assertThat(cluster.node("n3").risks().toString())
-                .contains(
-                        "Minimal must pass on check(), comparedPart(), wrappedStateMachines().",
-                        "ForwardingStateMachine");
+                .contains("Minimal must pass on check(), comparedPart().", "ForwardingStateMachine");
     }
 
     @Test
     void depositThatIsSkippedBehindAWrapperIsARisk() {
+        wrapper = Minimal::new;
+        features = Levels.REVISED_RULES; // without schemas, which would refuse the start
         begin(PLAIN, new Plain.Deposit(250));
 
         restartAll(RENAMED, 1);
 
-        assertAllHave(0); // a hidden layer must not change how the entry is applied
+        assertAllHave(0);
         assertThat(cluster.node("n3").risks()).map(Risk::kind).contains(Risk.Kind.STATE_IN_DOUBT);
     }
 
@@ -115,21 +158,16 @@ class WrappedMachinesTest extends DepositVersions {
     @Test
     void methodsThatNoInnerMachineImplementsAreNotReported() {
         StateMachine echo = new Echo();
-        var proxy = (StateMachine) Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {StateMachine.class},
-                (self, method, arguments) -> method.invoke(echo, arguments));
 
         assertThat(warnings(new Minimal(echo))).isEmpty();
         assertThat(warnings(new Minimal(new Complete(echo)))).isEmpty();
-        assertThat(warnings(new Minimal(proxy))).isEmpty();
     }
 
     @Test
     void referenceToASiblingIsNotWrapping() {
         Alarms sibling = new Alarms();
 
-        assertThat(warnings(StateMachines.of("a", new Minimal(sibling)).and("b", sibling)))
+        assertThat(warnings(StateMachines.of("a", new Opaque(sibling)).and("b", sibling)))
                 .isEmpty();
     }
 
@@ -140,7 +178,7 @@ class WrappedMachinesTest extends DepositVersions {
         assertThat(warnings(new Complete(new Minimal(parts))))
                 .singleElement()
                 .asString()
-                .contains("Minimal must pass on nextTimer(), sessionEnded(), wrappedStateMachines().");
+                .contains("Minimal must pass on nextTimer(), sessionEnded().");
     }
 
     private static void check(StateMachine machine) {
@@ -167,55 +205,169 @@ class WrappedMachinesTest extends DepositVersions {
     }
 
     @Test
-    void declaredWrapperIsRefusedWhateverItsCapture() {
-        Alarms inner = new Alarms();
-        StateMachine declaring = new Text() {
-            @Override
-            public List<?> wrappedStateMachines() {
-                return List.of(inner);
-            }
-        };
-
-        assertThatThrownBy(() -> check(declaring)).hasMessageContaining("must pass on nextTimer()");
+    void wrapperWithoutADeclarationIsRefusedWhateverItWraps() {
+        assertThatThrownBy(() ->
+                        cluster.start("n1", node -> node.members("n1=n1").stateMachine(new Undeclared(new Echo()))))
+                .hasMessageContainingAll(
+                        "Undeclared holds a state machine in the field inner",
+                        "wrappedStateMachines()",
+                        "ForwardingStateMachine",
+                        "sessionEnded");
+        assertThatThrownBy(() -> check(new Complete(new Undeclared(new Echo()) {})))
+                .hasMessageContaining("in the field inner");
     }
 
     @Test
-    void stateMachineThatHoldsAnotherForItsOwnUseIsAccepted() {
-        StateMachine calculator = new Minimal(new Alarms());
-        Alarms part = new Alarms();
-
-        StateMachine holder = new Echo() {
+    @SuppressWarnings("UnusedVariable") // only their types matter
+    void typeOfAFieldDecidesAndNotItsValue() {
+        class Router extends Echo {
+            private final Map<String, List<? extends StateMachine>> tenants = Map.of();
+        }
+        class Shards<M extends StateMachine> extends Echo {
+            private M @Nullable [] shards;
+        }
+        class Observed<S extends Iterable<S>> extends Echo {
+            private static final StateMachine SAMPLE = new Echo();
+            private final Consumer<StateMachine> listener = _ -> {};
+            private final List<S> trees = List.of();
+        }
+        Alarms captured = new Alarms();
+        StateMachine anonymous = new Echo() {
             @Override
             public Bytes query(Bytes query) {
-                return calculator.query(query);
+                return captured.query(query);
             }
         };
-        check(holder);
-        check(new Minimal(holder));
-        check(new Text() {
+
+        assertThatThrownBy(() -> check(new Router())).hasMessageContaining("tenants");
+        assertThatThrownBy(() -> check(new Shards<>())).hasMessageContaining("shards");
+        assertThatThrownBy(() -> check(anonymous)).hasMessageContaining("captured");
+        assertThat(new Observed<>().wrappedStateMachines()).isEmpty();
+    }
+
+    private static class Typed implements TypedStateMachine<String, String, String> {
+        @Override
+        public String apply(ApplyContext context, String command) {
+            return command;
+        }
+
+        @Override
+        public String query(String query) {
+            return query;
+        }
+
+        @Override
+        public Capture capture() {
+            return target -> target.write(1);
+        }
+
+        @Override
+        public void restore(InputStream source) {}
+    }
+
+    private static StateMachine typedAround(TypedStateMachine<String, String, String> inner) {
+        return TEXT.stateMachine(new Typed() {
             @Override
-            public Capture capture() {
-                Capture own = super.capture();
-                Capture ofPart = part.capture();
-                return target -> {
-                    ofPart.writeTo(target);
-                    own.writeTo(target);
-                };
+            public List<?> wrappedStateMachines() {
+                return List.of(inner);
             }
         });
     }
 
     @Test
-    void hiddenVerifierIsReportedButNotUsed() {
-        class Verified extends Echo implements Verifiable {
+    void typedWrapperFollowsTheSameRules() {
+        Typed ending = new Typed() {
             @Override
-            public Verifier verifier() {
-                throw new AssertionError("a hidden layer serves only for reporting");
+            public void sessionEnded(ApplyContext context, long session) {}
+        };
+        Typed checking = new Typed() {
+            @Override
+            public void checkProposal(String command) {}
+        };
+        Typed undeclared = new Typed() {
+            @Override
+            public String query(String query) {
+                return ending.query(query);
+            }
+        };
+
+        assertThatThrownBy(() -> check(TEXT.stateMachine(undeclared)))
+                .hasMessageContaining("override wrappedStateMachines()")
+                .hasMessageNotContaining("ForwardingStateMachine");
+        assertThatThrownBy(() -> check(typedAround(ending))).hasMessageContaining("must pass on sessionEnded()");
+        assertThat(warnings(typedAround(checking))).singleElement().asString().contains("checkProposal()");
+        assertThat(warnings(typedAround(new Typed()))).isEmpty();
+    }
+
+    @Test
+    void typedWrapperMustNotHideAStateOnDisk() {
+        class OnDisk extends Typed implements DurableTypedStateMachine<String, String, String> {
+            @Override
+            public Bytes position() {
+                return Bytes.EMPTY;
+            }
+
+            @Override
+            public Commit commit(Bytes position) {
+                return () -> {};
             }
         }
-        MachineStack stack = MachineStack.of(new Minimal(new Verified()));
 
-        assertThat(stack.verifier()).isSameAs(Verifier.NONE);
-        assertThat(stack.warnings()).singleElement().asString().contains("must pass on wrappedStateMachines().");
+        assertThatThrownBy(() -> ApplicationState.of(typedAround(new OnDisk())))
+                .hasMessageContainingAll("OnDisk", "never be committed", "DurableTypedStateMachine");
+    }
+
+    @Test
+    void wrapperPassesOnTheEndsOfSessionsFromANewVersionOn() {
+        Map<String, List<Long>> ended = new HashMap<>();
+        Function<String, StateMachine> inner = id -> {
+            ended.put(id, new ArrayList<>());
+            return new Echo() {
+                @Override
+                public void sessionEnded(ApplyContext context, long session) {
+                    Objects.requireNonNull(ended.get(id)).add(session);
+                }
+            };
+        };
+        ids.forEach(id -> startWith(id, new Opaque(inner.apply(id)), 1));
+        openAndCloseSession();
+
+        long last = 0;
+        for (String id : ids) {
+            cluster.stop(id);
+            RaftNode node = startWith(
+                    id,
+                    new Complete(inner.apply(id)) {
+                        @Override
+                        public void sessionEnded(ApplyContext context, long session) {
+                            if (context.applicationVersion() >= 2) {
+                                super.sessionEnded(context, session);
+                            }
+                        }
+                    },
+                    2);
+            cluster.await(() -> node.health().isReady());
+            cluster.pass(VirtualCluster.ELECTION_TIMEOUT.multipliedBy(5));
+            last = openAndCloseSession();
+        }
+
+        assertThat(ended.values()).hasSize(3).containsOnly(List.of(last));
+    }
+
+    private RaftNode startWith(String id, StateMachine machine, int version) {
+        return cluster.start(
+                id,
+                node -> node.members("n1=n1", "n2=n2", "n3=n3")
+                        .applicationVersion(version)
+                        .stateMachine(machine));
+    }
+
+    private long openAndCloseSession() {
+        cluster.await(
+                () -> ids.stream().allMatch(id -> cluster.node(id).health().isReady()));
+        Session session = cluster.get(Session.open(cluster.node("n1")));
+        session.close();
+        cluster.pass(VirtualCluster.ELECTION_TIMEOUT);
+        return session.id();
     }
 }

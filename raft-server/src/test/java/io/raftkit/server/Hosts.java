@@ -8,10 +8,8 @@ import io.raftkit.Session;
 import io.raftkit.fixtures.Counter;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
-import io.raftkit.spi.StateMachine;
+import io.raftkit.spi.ForwardingStateMachine;
 import io.raftkit.testkit.contract.LoopbackPorts;
-import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -54,30 +52,17 @@ final class Hosts implements AutoCloseable {
         group.stateMachine(new Fragile());
     }
 
-    private static final class Fragile implements StateMachine {
-        private final Counter counter = new Counter();
+    private static final class Fragile extends ForwardingStateMachine {
+        Fragile() {
+            super(new Counter());
+        }
 
         @Override
         public Bytes apply(ApplyContext context, Bytes command) {
             if (command.toUtf8().equals("fail")) {
                 throw new OutOfMemoryError("planted");
             }
-            return counter.apply(context, command);
-        }
-
-        @Override
-        public Bytes query(Bytes query) {
-            return counter.query(query);
-        }
-
-        @Override
-        public Capture capture() {
-            return counter.capture();
-        }
-
-        @Override
-        public void restore(InputStream source) throws IOException {
-            counter.restore(source);
+            return super.apply(context, command);
         }
     }
 

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
@@ -56,6 +57,11 @@ record RecordStore<C>(
     public StateMachine stateMachine() {
         KeyValueStateMachine state = new KeyValueStateMachine();
         return protocol().stateMachine(new TypedStateMachine<>() {
+            @Override
+            public List<?> wrappedStateMachines() {
+                return List.of(); // the other state machine serves only as a map
+            }
+
             @Override
             public String apply(StateMachine.ApplyContext context, C command) {
                 state.map()

@@ -21,6 +21,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +55,11 @@ class TypedStateOnDiskTest {
 
     /** Passes on only what a state machine on the heap has, so that no node commits it. */
     private record NeverCommitted(Counts counts) implements TypedStateMachine<String, String, String>, AutoCloseable {
+        @Override
+        public List<?> wrappedStateMachines() {
+            return List.of(); // or the node would refuse to start
+        }
+
         @Override
         public String apply(ApplyContext context, String name) {
             return counts.apply(context, name);

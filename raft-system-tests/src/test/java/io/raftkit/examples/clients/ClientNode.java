@@ -49,6 +49,11 @@ final class ClientNode {
         private long count;
 
         @Override
+        public List<?> wrappedStateMachines() {
+            return List.of(); // the store serves only as a map
+        }
+
+        @Override
         public Bytes apply(ApplyContext context, Bytes command) {
             count++;
             context.publish(Bytes.utf8(Long.toString(count)));

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -112,6 +113,11 @@ final class WatchedCalls {
 
         OftenCommitted(DurableStateMachine machine) {
             this.machine = machine;
+        }
+
+        @Override
+        public List<?> wrappedStateMachines() {
+            return List.of(); // hides the size on purpose
         }
 
         @Override

@@ -10,6 +10,7 @@ import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.SharedLog;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.StateMachine;
+import io.raftkit.spi.StateMachineLayer;
 import io.raftkit.spi.StateRows;
 import io.raftkit.spi.TimerSource;
 import io.raftkit.spi.Transport;
@@ -84,7 +85,8 @@ class ShippedWrappersTest {
                 .filter(type -> type.isAssignableTo(StateMachine.class) && holds(type, StateMachine.class))
                 .flatMap(type -> Stream.of(type.reflect().getMethods())
                         .filter(Method::isDefault)
-                        .filter(method -> TimerSource.class.isAssignableFrom(method.getDeclaringClass()))
+                        .filter(method -> TimerSource.class.isAssignableFrom(method.getDeclaringClass())
+                                || method.getDeclaringClass() == StateMachineLayer.class)
                         .map(method -> type.getSimpleName() + "." + method.getName()))
                 .toList();
 
