@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * A client that proposes commands, runs queries and follows events with Java objects instead of bytes. This example
@@ -28,6 +29,9 @@ import java.util.function.Consumer;
  * <p>Commands go through a {@link Session}, so each is applied once, in the order of the calls. If the session expires,
  * its pending commands fail with {@code SessionExpiredException} and are never sent again; the next command opens a new
  * session. A command fails without effect if no session can be opened. Queries and events need no session.
+ *
+ * <p>A command or query that implements {@link Returns} gets the result type that it names. Never pass the parameter
+ * {@code none}: it only makes the compiler prefer the method for {@code Returns} where both would apply.
  */
 public final class TypedClient<C, Q, R> implements AutoCloseable {
     private final Protocol<C, Q, R> protocol;
@@ -46,19 +50,29 @@ public final class TypedClient<C, Q, R> implements AutoCloseable {
      * @throws IllegalArgumentException if the command cannot be encoded, or is too long for {@link Session#propose}.
      *     This method and the others that take a command then throw, instead of returning a failed future
      */
-    public CompletableFuture<R> propose(C command) {
+    public CompletableFuture<R> propose(C command, Void... none) {
         Bytes encoded = protocol.command(command);
         return result(sessions.submit(encoded, null, (session, waited) -> session.propose(encoded)));
+    }
+
+    /** Like {@link #propose(Object, Void...)}, with the result type that the command names. */
+    public <T extends R> CompletableFuture<T> propose(Returns<T> command) {
+        return narrowed(command, propose(asCommand(command)));
     }
 
     /**
      * Proposes a command, and waits at most {@code maxWait}. If the outcome is then unknown, the exception carries a
      * handle for {@link #ask}. See {@link Session#propose(Bytes, Duration)}.
      */
-    public CompletableFuture<R> propose(C command, Duration maxWait) {
+    public CompletableFuture<R> propose(C command, Duration maxWait, Void... none) {
         Bytes encoded = protocol.command(command);
         return result(sessions.submit(
                 encoded, maxWait, (session, waited) -> session.propose(encoded, maxWait.minus(waited))));
+    }
+
+    /** Like {@link #propose(Object, Duration, Void...)}, with the result type that the command names. */
+    public <T extends R> CompletableFuture<T> propose(Returns<T> command, Duration maxWait) {
+        return narrowed(command, propose(asCommand(command), maxWait));
     }
 
     /**
@@ -67,26 +81,42 @@ public final class TypedClient<C, Q, R> implements AutoCloseable {
      * go into a new session.
      *
      * <p>It can wait after 64 commands, so it deadlocks under a lock that {@code apply} or a callback takes. Use
-     * {@link #propose(Object)} under such a lock.
+     * {@link #propose(Object, Void...)} under such a lock.
      */
-    public CompletableFuture<R> proposeWhenRoom(C command) throws InterruptedException {
+    public CompletableFuture<R> proposeWhenRoom(C command, Void... none) throws InterruptedException {
         return result(sessions.proposeWhenRoom(protocol.command(command)));
+    }
+
+    /** Like {@link #proposeWhenRoom(Object, Void...)}, with the result type that the command names. */
+    public <T extends R> CompletableFuture<T> proposeWhenRoom(Returns<T> command) throws InterruptedException {
+        return narrowed(command, proposeWhenRoom(asCommand(command)));
     }
 
     /**
      * Assigns a handle (an id for {@link #ask}) to a command without sending the command. Completes as soon as a
      * session is open. The command belongs to that session. See {@link Session#prepare}.
      */
-    public CompletableFuture<PreparedCommand<R>> prepare(C command) {
+    public CompletableFuture<PreparedCommand<R>> prepare(C command, Void... none) {
+        return prepareWith(command, this::result);
+    }
+
+    /** Like {@link #prepare(Object, Void...)}, with the result type that the command names. */
+    public <T extends R> CompletableFuture<PreparedCommand<T>> prepare(Returns<T> command) {
+        return prepareWith(asCommand(command), answer -> narrowed(command, result(answer)));
+    }
+
+    private <T> CompletableFuture<PreparedCommand<T>> prepareWith(
+            C command, Function<CompletableFuture<Bytes>, CompletableFuture<T>> decode) {
         Bytes encoded = protocol.command(command);
         return sessions.submit(encoded, null, (session, waited) -> {
-            CompletableFuture<PreparedCommand<R>> prepared = new RequestFuture<>(access.sessions()::isOwnThread);
-            prepared.complete(typed(session.prepare(encoded)));
+            CompletableFuture<PreparedCommand<T>> prepared = new RequestFuture<>(access.sessions()::isOwnThread);
+            prepared.complete(typed(session.prepare(encoded), decode));
             return prepared;
         });
     }
 
-    private PreparedCommand<R> typed(PreparedCommand<Bytes> prepared) {
+    private static <T> PreparedCommand<T> typed(
+            PreparedCommand<Bytes> prepared, Function<CompletableFuture<Bytes>, CompletableFuture<T>> decode) {
         return new PreparedCommand<>() {
             @Override
             public Bytes handle() {
@@ -94,13 +124,13 @@ public final class TypedClient<C, Q, R> implements AutoCloseable {
             }
 
             @Override
-            public CompletableFuture<R> propose() {
-                return result(prepared.propose());
+            public CompletableFuture<T> propose() {
+                return decode.apply(prepared.propose());
             }
 
             @Override
-            public CompletableFuture<R> propose(Duration maxWait) {
-                return result(prepared.propose(maxWait));
+            public CompletableFuture<T> propose(Duration maxWait) {
+                return decode.apply(prepared.propose(maxWait));
             }
         };
     }
@@ -123,19 +153,43 @@ public final class TypedClient<C, Q, R> implements AutoCloseable {
         });
     }
 
+    private static <T> CompletableFuture<T> narrowed(Returns<T> request, CompletableFuture<?> answer) {
+        return RequestFuture.map(answer, result -> DeclaredResults.require(request, result));
+    }
+
+    @SuppressWarnings("unchecked") // no signature can demand both types, and the codec refuses a foreign class
+    private C asCommand(Returns<?> command) {
+        return (C) command;
+    }
+
+    @SuppressWarnings("unchecked")
+    private Q asQuery(Returns<?> query) {
+        return (Q) query;
+    }
+
     /**
      * Queries the state linearizably. See {@link RaftAccess#query}.
      *
-     * @throws IllegalArgumentException if the query cannot be encoded. Like {@link #propose(Object)}, all methods that
+     * @throws IllegalArgumentException if the query cannot be encoded. Like {@code propose}, all methods that
      *     take a query then throw, instead of returning a failed future
      */
-    public CompletableFuture<R> query(Q query) {
+    public CompletableFuture<R> query(Q query, Void... none) {
         return query(query, Consistency.LINEARIZABLE);
     }
 
     /** Queries the state with the given consistency. */
-    public CompletableFuture<R> query(Q query, Consistency consistency) {
+    public CompletableFuture<R> query(Q query, Consistency consistency, Void... none) {
         return query(protocol.ownQueries(), query, consistency);
+    }
+
+    /** Like {@link #query(Object, Void...)}, with the result type that the query names. */
+    public <T extends R> CompletableFuture<T> query(Returns<T> query) {
+        return query(query, Consistency.LINEARIZABLE);
+    }
+
+    /** Like {@link #query(Returns)}, with the given consistency. */
+    public <T extends R> CompletableFuture<T> query(Returns<T> query, Consistency consistency) {
+        return narrowed(query, query(asQuery(query), consistency));
     }
 
     /** Runs a linearizable query with separate codecs. See {@link Queries}. */
@@ -149,11 +203,18 @@ public final class TypedClient<C, Q, R> implements AutoCloseable {
     }
 
     /** Queries the state, and also returns its log index. Pass the index to {@link #events} to follow later changes. */
-    public CompletableFuture<Indexed<R>> read(Q query, Consistency consistency) {
+    public CompletableFuture<Indexed<R>> read(Q query, Consistency consistency, Void... none) {
         return read(protocol.ownQueries(), query, consistency);
     }
 
-    /** Like {@link #read(Object, Consistency)}, with separate query codecs. */
+    /** Like {@link #read(Object, Consistency, Void...)}, with the result type that the query names. */
+    public <T extends R> CompletableFuture<Indexed<T>> read(Returns<T> query, Consistency consistency) {
+        return RequestFuture.map(
+                read(asQuery(query), consistency),
+                answer -> new Indexed<>(answer.index(), DeclaredResults.require(query, answer.value())));
+    }
+
+    /** Like {@link #read(Object, Consistency, Void...)}, with separate query codecs. */
     public <P, A> CompletableFuture<Indexed<A>> read(Queries<P, A> queries, P query, Consistency consistency) {
         return RequestFuture.map(
                 access.read(queries.encode(query), consistency),
@@ -168,11 +229,17 @@ public final class TypedClient<C, Q, R> implements AutoCloseable {
      * @param codec the codec that the state machine uses to encode events for {@code ApplyContext.publish}
      */
     public <E> CompletableFuture<Void> follow(
-            Q query, Consumer<? super R> state, Codec<E> codec, Consumer<? super E> event) {
+            Q query, Consumer<? super R> state, Codec<E> codec, Consumer<? super E> event, Void... none) {
         return follow(protocol.ownQueries(), query, state, codec, event);
     }
 
-    /** Like {@link #follow(Object, Consumer, Codec, Consumer)}, with separate query codecs. */
+    /** Like {@link #follow(Object, Consumer, Codec, Consumer, Void...)}, with the type that the query names. */
+    public <T extends R, E> CompletableFuture<Void> follow(
+            Returns<T> query, Consumer<? super T> state, Codec<E> codec, Consumer<? super E> event) {
+        return follow(asQuery(query), answer -> state.accept(DeclaredResults.require(query, answer)), codec, event);
+    }
+
+    /** Like {@link #follow(Object, Consumer, Codec, Consumer, Void...)}, with separate query codecs. */
     public <P, A, E> CompletableFuture<Void> follow(
             Queries<P, A> queries, P query, Consumer<? super A> state, Codec<E> codec, Consumer<? super E> event) {
         return access.follow(

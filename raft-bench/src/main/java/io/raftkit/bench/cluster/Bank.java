@@ -8,7 +8,7 @@ import io.raftkit.typed.JsonCodec;
 import io.raftkit.typed.Protocol;
 import java.util.random.RandomGenerator;
 
-/** The tutorial's bank. In place of its deposits, one command opens many accounts. */
+/** The tutorial's bank, with texts as results. In place of its deposits, one command opens many accounts. */
 public final class Bank extends DeclaredStateMachine<Bank.Command, String, String, Bank.State> {
     public static final Protocol<Command, String, String> PROTOCOL =
             new Protocol<>(JsonCodec.of(Command.class), Codec.TEXT, Codec.TEXT);

@@ -10,6 +10,7 @@ import io.raftkit.examples.jobs.Jobs.Ignored;
 import io.raftkit.examples.jobs.Jobs.Message;
 import io.raftkit.examples.jobs.Jobs.Outbox;
 import io.raftkit.examples.jobs.Jobs.Query;
+import io.raftkit.examples.jobs.Jobs.ReadReport;
 import io.raftkit.examples.jobs.Jobs.Report;
 import io.raftkit.examples.jobs.Jobs.Submit;
 import io.raftkit.examples.jobs.Jobs.Take;
@@ -135,7 +136,7 @@ public class JobQueue extends DeclaredStateMachine<Command, Query, Answer, JobQu
 
     @Override
     public Answer query(Query query) {
-        return query == Query.REPORT
+        return query instanceof ReadReport
                 ? report(state())
                 : new Outbox(state().outbox().stream()
                         .limit(MESSAGES_AT_ONCE)
@@ -146,7 +147,7 @@ public class JobQueue extends DeclaredStateMachine<Command, Query, Answer, JobQu
     @Override
     public Optional<QueryCapture<Answer>> captureQuery(Query query) {
         State view = state(); // immutable, so another thread can read it
-        return query == Query.REPORT ? Optional.of(() -> report(view)) : Optional.empty();
+        return query instanceof ReadReport ? Optional.of(() -> report(view)) : Optional.empty();
     }
 
     /** Slow, because it visits every job. */

@@ -2,6 +2,7 @@ package io.raftkit.examples.jobs;
 
 import io.raftkit.typed.JsonCodec;
 import io.raftkit.typed.Protocol;
+import io.raftkit.typed.Returns;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -15,7 +16,7 @@ public final class Jobs {
 
     public sealed interface Command {}
 
-    public record Submit(String job) implements Command {
+    public record Submit(String job) implements Command, Returns<Done> {
         public Submit {
             Objects.requireNonNull(job, "job");
         }
@@ -33,12 +34,13 @@ public final class Jobs {
     public record Expire(long ticket) implements Command {}
 
     /** Confirms that the outside system has stored all messages up to this id, so the outbox can drop them. */
-    public record Acknowledge(long upTo) implements Command {}
+    public record Acknowledge(long upTo) implements Command, Returns<Done> {}
 
-    public enum Query {
-        OUTBOX,
-        REPORT
-    }
+    public sealed interface Query {}
+
+    public record ReadOutbox() implements Query, Returns<Outbox> {}
+
+    public record ReadReport() implements Query, Returns<Report> {}
 
     public sealed interface Answer {}
 

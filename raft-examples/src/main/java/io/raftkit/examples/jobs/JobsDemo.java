@@ -2,7 +2,7 @@ package io.raftkit.examples.jobs;
 
 import io.raftkit.RaftNode;
 import io.raftkit.examples.jobs.Jobs.Message;
-import io.raftkit.examples.jobs.Jobs.Query;
+import io.raftkit.examples.jobs.Jobs.ReadReport;
 import io.raftkit.examples.jobs.Jobs.Submit;
 import io.raftkit.examples.jobs.Jobs.Take;
 import io.raftkit.memory.MemoryLogStore;
@@ -33,7 +33,7 @@ public final class JobsDemo {
             client.propose(new Submit("resize")).join();
             client.propose(new Take(300)).join();
             out.accept("the outside system hears: " + received.join().text());
-            out.accept(client.query(Query.REPORT).join().toString());
+            out.accept(client.query(new ReadReport()).join().toString());
         } finally {
             thread.shutdownNow();
         }

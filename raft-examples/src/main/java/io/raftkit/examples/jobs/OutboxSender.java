@@ -4,8 +4,7 @@ import io.raftkit.Consistency;
 import io.raftkit.RaftNode;
 import io.raftkit.examples.jobs.Jobs.Acknowledge;
 import io.raftkit.examples.jobs.Jobs.Message;
-import io.raftkit.examples.jobs.Jobs.Outbox;
-import io.raftkit.examples.jobs.Jobs.Query;
+import io.raftkit.examples.jobs.Jobs.ReadOutbox;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.spi.NodeListener;
@@ -55,9 +54,10 @@ public final class OutboxSender implements NodeListener {
      */
     public void poll(RaftNode node, Executor executor) {
         if (isReadyLeader && round.isDone()) {
-            round = node.query(Jobs.PROTOCOL.queries().encode(Query.OUTBOX), Consistency.LOCAL)
-                    .thenApply(answer -> ((Outbox) Jobs.PROTOCOL.result(answer)).messages())
-                    .thenComposeAsync(messages -> deliver(node, messages), executor)
+            round = Jobs.PROTOCOL
+                    .client(node) // opens no session for a query, and so needs no close()
+                    .query(new ReadOutbox(), Consistency.LOCAL)
+                    .thenComposeAsync(outbox -> deliver(node, outbox.messages()), executor)
                     .whenComplete((done, failure) -> {
                         if (failure != null) {
                             LOG.warn("{} failed to send its outbox, will retry: {}", node.id(), failure.toString());

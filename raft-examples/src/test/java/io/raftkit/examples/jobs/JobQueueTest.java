@@ -35,7 +35,7 @@ public class JobQueueTest extends StateMachineContract {
 
     @Override
     protected Bytes anyQuery(RandomGenerator random) {
-        return Jobs.PROTOCOL.queries().encode(random.nextBoolean() ? Jobs.Query.OUTBOX : Jobs.Query.REPORT);
+        return Jobs.PROTOCOL.queries().encode(random.nextBoolean() ? new Jobs.ReadOutbox() : new Jobs.ReadReport());
     }
 
     @Override
