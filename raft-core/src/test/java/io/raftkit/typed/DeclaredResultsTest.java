@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** A command or query names its result with {@link Returns}. */
+@SuppressWarnings("SameNameButDifferent") // schemas contain the names
 class DeclaredResultsTest {
     sealed interface Result {}
 

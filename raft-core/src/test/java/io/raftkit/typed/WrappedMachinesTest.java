@@ -228,7 +228,7 @@ class WrappedMachinesTest extends DepositVersions {
         }
         class Observed<S extends Iterable<S>> extends Echo {
             private static final StateMachine SAMPLE = new Echo();
-            private final Consumer<StateMachine> listener = _ -> {};
+            private @Nullable Consumer<StateMachine> listener;
             private final List<S> trees = List.of();
         }
         Alarms captured = new Alarms();

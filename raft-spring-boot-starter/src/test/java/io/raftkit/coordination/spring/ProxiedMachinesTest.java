@@ -14,6 +14,7 @@ import io.raftkit.typed.TypedStateMachine;
 import java.util.ArrayList;
 import java.util.List;
 import org.aopalliance.intercept.MethodInterceptor;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -66,7 +67,7 @@ class ProxiedMachinesTest {
         }
     }
 
-    private static void refuseBad(Object command) {
+    private static void refuseBad(@Nullable Object command) {
         if ("bad".equals(command)) {
             throw new IllegalArgumentException("refused");
         }
