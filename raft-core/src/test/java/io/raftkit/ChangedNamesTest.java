@@ -39,6 +39,11 @@ class ChangedNamesTest {
     /** Does not say what it wraps. */
     private record Hiding(StateMachine inner) implements StateMachine {
         @Override
+        public List<?> wrappedStateMachines() {
+            return List.of();
+        }
+
+        @Override
         public Bytes apply(ApplyContext context, Bytes command) {
             return inner.apply(context, command);
         }
@@ -259,6 +264,11 @@ class ChangedNamesTest {
     private static StateMachines withTyped() {
         Text text = new Text();
         TypedStateMachine<Note, String, String> notes = new TypedStateMachine<>() {
+            @Override
+            public List<?> wrappedStateMachines() {
+                return List.of();
+            }
+
             @Override
             public String apply(StateMachine.ApplyContext context, Note note) {
                 return text.apply(context, Bytes.utf8(note.text())).toUtf8();

@@ -12,6 +12,7 @@ import io.raftkit.typed.Since;
 import io.raftkit.typed.TypedStateMachine;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 import java.util.function.LongFunction;
 
 /** Correct applications. Version 2 raises the price behind a version check, and version 3 deletes the check. */
@@ -113,6 +114,11 @@ enum Shop {
     }
 
     private record Typed(Untyped books, boolean captures) implements TypedStateMachine<Buy, String, String> {
+        @Override
+        public List<?> wrappedStateMachines() {
+            return List.of();
+        }
+
         @Override
         public String apply(ApplyContext context, Buy command) {
             return books.apply(context, BUY).toUtf8();

@@ -3,6 +3,7 @@ package io.raftkit.testkit.contract;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.StateMachine;
+import io.raftkit.spi.StateMachineLayer;
 import io.raftkit.testkit.files.CrashFileSystem;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -80,7 +81,7 @@ public abstract class DurableStateMachineContract extends StateMachineContract {
 
     private static boolean isMarked(Object machine) {
         return machine instanceof DurableStateMachine.AnyThread
-                || (machine instanceof StateMachine wrapper
+                || (machine instanceof StateMachineLayer wrapper
                         && wrapper.wrappedStateMachines().stream().anyMatch(DurableStateMachineContract::isMarked));
     }
 

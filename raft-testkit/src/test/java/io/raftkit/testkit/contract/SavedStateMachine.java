@@ -19,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /** Saves the whole state of another state machine in a file, which each commit replaces. */
 public class SavedStateMachine implements DurableStateMachine {
@@ -38,6 +39,11 @@ public class SavedStateMachine implements DurableStateMachine {
             position = Bytes.wrap(source.readNBytes(source.readInt()));
             machine.restore(source);
         }
+    }
+
+    @Override
+    public List<?> wrappedStateMachines() {
+        return List.of(); // the other state machine only holds the data
     }
 
     @Override
