@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  * @param forwardProposals whether a follower forwards proposals to the leader or refuses them
  * @param maxClockDrift the fraction by which a clock may run too fast or too slow, from 0 to less than 1; lease reads
  *     rely on it
- * @param compareReplicas whether this server keeps checksums of the results and events of its state machine and, while
- *     it leads, compares them with those of the other members, to report each {@link ReplicaDifference}
+ * @param compareReplicas whether this server compares its results, events and state with those that the log records,
+ *     to report each {@link ReplicaDifference}, and to refuse a replay that changes the past; needs feature level 4
  * @param snapshotGrowth a snapshot also waits until the log has grown by this multiple of the last one's size (diss.
  *     5.1.2), unless the disk needs the space, a restart would take long, or the log is in memory; with 0, only {@code
  *     snapshotEntries} and {@code snapshotLogBytes} count

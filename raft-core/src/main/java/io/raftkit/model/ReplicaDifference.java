@@ -1,8 +1,8 @@
 package io.raftkit.model;
 
 /**
- * A member whose state machine gave other results or events than those of other members, for the same entries. Its
- * state may be wrong. See {@link RaftConfig#compareReplicas()}.
+ * A member with other results or events than other members for the same entries, or with another state. Its state may
+ * be wrong. See {@link RaftConfig#compareReplicas()}.
  *
  * @param node the member: one of the minority or, if there is no majority, any of those that were compared
  * @param firstIndex the first entry of the range in which the difference was found

@@ -130,15 +130,16 @@ public interface StateMachine extends TimerSource<Bytes>, StateMachineLayer {
     default void sessionEnded(ApplyContext context, long session) {}
 
     /**
-     * The part of a result that must be equal on all servers; by default all of it. The leader compares checksums of
-     * these parts, see {@code RaftConfig.compareReplicas}. Leave out what may legitimately differ, such as the text of
-     * a refusal, and keep what says that the command was refused. Called after each {@link #apply}, so it must be
-     * cheap. A wrapper should delegate this call.
+     * The part of a result that must be equal on all servers and in each replay; by default all of it. The log records
+     * checksums of these parts, see {@code RaftConfig.compareReplicas}. Leave out what may legitimately differ, such as
+     * the text of a refusal, and keep what says that the command was refused. Called after each {@link #apply}, so it
+     * must be cheap. A wrapper should delegate this call. A build that changes this method changes the checksums, as a
+     * reworded result does.
      *
      * <p>After a mismatch, the members compare their states. RaftKit can compare declared states that have the same
-     * schema. It can also compare hand-written snapshots if equal states produce equal bytes, so write in a fixed order
-     * and omit the current date. It cannot compare states on disk. If your states cannot be compared, also raise
-     * {@code applicationVersion} whenever a release changes results or events, to avoid false alarms.
+     * schema, and the {@linkplain StateRows#freezeRows rows} of a state on disk. It can also compare hand-written
+     * snapshots if equal states produce equal bytes, so write in a fixed order and omit the current date. If your
+     * states cannot be compared, also raise {@code applicationVersion} whenever a release changes results or events.
      */
     default Bytes comparedPart(Bytes command, Bytes result) {
         return result;
