@@ -14,6 +14,13 @@ final class Descriptions {
         return codec instanceof ProtobufCodec<?> protobuf ? (Codec<C>) protobuf.forCheckedCommands() : codec;
     }
 
+    /** Refuses a JSON codec whose type has a field that is neither mapped nor omitted. */
+    static void requireMappedFields(Codec<?> codec) {
+        if ((codec instanceof JsonCodec<?> json ? json.mapped() : codec) instanceof MappedCodec<?> mapped) {
+            mapped.requireMappedFields();
+        }
+    }
+
     /** Computes the schema of a JSON or protobuf codec; empty for other codecs, or if the schema cannot be derived. */
     static Optional<Described> of(Codec<?> codec) {
         if (codec instanceof JsonCodec<?> json) {

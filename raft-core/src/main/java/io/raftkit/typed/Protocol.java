@@ -47,6 +47,17 @@ import java.util.function.Supplier;
  */
 public record Protocol<C, Q, R>(Codec<C> commands, Codec<Q> queries, Codec<R> results) {
     /**
+     * Checks the types of JSON codecs.
+     *
+     * @throws IllegalArgumentException if a type breaks the rules of {@link JsonCodec}; the message names the field
+     */
+    public Protocol {
+        Descriptions.requireMappedFields(commands);
+        Descriptions.requireMappedFields(queries);
+        Descriptions.requireMappedFields(results);
+    }
+
+    /**
      * The state machine for a node. It is a {@link DurableStateMachine} if {@code machine} is a
      * {@link DurableTypedStateMachine}.
      */
@@ -118,7 +129,7 @@ public record Protocol<C, Q, R>(Codec<C> commands, Codec<Q> queries, Codec<R> re
      * so that earlier versions can read the command. Calling the codec directly does not omit them, because its output
      * may be used as a stored key and must stay stable.
      *
-     * @throws IllegalArgumentException if the command cannot be encoded, or would lose the value of a field
+     * @throws IllegalArgumentException if the command cannot be encoded, or would arrive changed
      */
     public Bytes command(C command) {
         return EncodingMode.COMMAND.run(() -> commands.encode(command));

@@ -17,6 +17,20 @@ import java.util.function.Function;
  * }</pre>
  */
 public record Queries<Q, A>(Codec<Q> queries, Codec<A> answers) {
+    /**
+     * Checks the types of JSON codecs.
+     *
+     * @throws IllegalArgumentException if a type breaks the rules of {@link JsonCodec}; the message names the field
+     */
+    public Queries {
+        Descriptions.requireMappedFields(queries);
+        Descriptions.requireMappedFields(answers);
+    }
+
+    Bytes encodeAnswer(A answer) {
+        return EncodingMode.QUERY.run(() -> Answers.encode(answers, answer));
+    }
+
     Bytes encode(Q query) {
         return EncodingMode.QUERY.run(() -> queries.encode(query));
     }

@@ -18,7 +18,8 @@ import java.lang.annotation.Target;
  * <p>A field with this annotation is not written while it is null, an empty {@code Optional}, or a primitive that is 0
  * or false. {@link TypedClient} and {@link Protocol#command} also leave out an empty collection or text that the
  * constructor supplies for null. Such a command does not use the field, and earlier versions can read it. The field is
- * written if it would otherwise get another value, such as that of an initializer.
+ * written if it would otherwise get another value, such as that of an initializer. These rules replace
+ * {@code JsonInclude}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -192,7 +192,8 @@ class JsonDifferentialTest {
 
     record Times(Instant at, Duration took, LocalDateTime local, OffsetDateTime utc, Period period, ZoneId zone) {}
 
-    record Formatted(@JsonFormat(pattern = "dd.MM.yyyy") LocalDate day, Optional<YearMonth> month, OptionalInt none) {}
+    record Formatted(
+            @JsonFormat(shape = JsonFormat.Shape.STRING) LocalDate day, Optional<YearMonth> month, OptionalInt none) {}
 
     static Stream<Object> values() {
         UUID id = new UUID(1, 2);

@@ -5,8 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import com.fasterxml.jackson.annotation.JacksonAnnotationsInside;
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
@@ -193,6 +199,95 @@ class JsonPortabilityTest {
                 .withMessageContaining("[] with Jackson 3, but [xCoord] with Jackson 2");
     }
 
+    static final class Derived {
+        public String host = "a";
+
+        public String getURL() {
+            return "http://" + host;
+        }
+    }
+
+    record Wrapped(@JsonValue Capitals link) {}
+
+    record Flat(@JsonUnwrapped Capitals link) {}
+
+    record Tagged(
+            @JsonTypeInfo(use = JsonTypeInfo.Id.NAME) @JsonSubTypes(@JsonSubTypes.Type(Capitals.class))
+            Object link) {}
+
+    @ParameterizedTest
+    @ValueSource(classes = {Derived.class, Wrapped.class, Flat.class, Tagged.class})
+    void namesAreComparedWhereverTheyAreWritten(Class<?> type) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> JsonCodec.of(type))
+                .withMessageContaining("[url");
+        assertThatIllegalArgumentException().isThrownBy(() -> third(type)).withMessageContaining("[URL");
+    }
+
+    static final class AsValue {
+        private String address = "a";
+
+        @JsonValue
+        public String getURL() {
+            return address;
+        }
+
+        public void setURL(String value) {
+            address = value;
+        }
+
+        @JsonCreator
+        static AsValue of(String text) {
+            AsValue value = new AsValue();
+            value.setURL(text);
+            return value;
+        }
+    }
+
+    @JsonFormat(shape = JsonFormat.Shape.ARRAY)
+    static final class AsArray {
+        private String address = "a";
+
+        public String getURL() {
+            return address;
+        }
+
+        public void setURL(String value) {
+            address = value;
+        }
+    }
+
+    /** As Lombok generates it. */
+    @JsonDeserialize(builder = Built.Builder.class)
+    @com.fasterxml.jackson.databind.annotation.JsonDeserialize(builder = Built.Builder.class)
+    static final class Built {
+        public final String name;
+
+        private Built(Builder builder) {
+            name = builder.name;
+        }
+
+        @tools.jackson.databind.annotation.JsonPOJOBuilder(withPrefix = "")
+        @com.fasterxml.jackson.databind.annotation.JsonPOJOBuilder(withPrefix = "")
+        static final class Builder {
+            private String name = "";
+
+            public Builder name(String value) {
+                name = value;
+                return this;
+            }
+
+            public Built build() {
+                return new Built(this);
+            }
+        }
+    }
+
+    record Ignoring(
+            int sent,
+
+            @JsonIgnore @JsonDeserialize(as = Long.class) long local) {}
+
     record EmptyLocale(@JsonSetter(nulls = Nulls.AS_EMPTY) Locale locale) {}
 
     @Test
@@ -231,7 +326,16 @@ class JsonPortabilityTest {
                 .map(Locale::forLanguageTag)
                 .map(locale -> new Language(locale, Map.of(locale, 1)));
         return Stream.concat(
-                Stream.of(cured, ordinary, new ForBoth("a"), new Components("a", 1, true, Month.MAY)), languages);
+                Stream.of(
+                        cured,
+                        ordinary,
+                        AsValue.of("b"),
+                        new AsArray(),
+                        new Built.Builder().name("a").build(),
+                        new Ignoring(1, 0),
+                        new ForBoth("a"),
+                        new Components("a", 1, true, Month.MAY)),
+                languages);
     }
 
     @ParameterizedTest

@@ -1,6 +1,7 @@
 package io.raftkit.typed;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
@@ -66,6 +67,37 @@ class KotlinObjectIT {
 
         assertThat(deliver(Reset.INSTANCE)).isSameAs(Reset.INSTANCE);
         assertThat(deliver(batch)).isEqualTo(batch);
+    }
+
+    static class Noted {
+        public String note = "";
+    }
+
+    @Metadata
+    static final class Annotate extends Noted implements Command {
+        public static final Annotate INSTANCE = new Annotate();
+
+        private Annotate() {}
+    }
+
+    @Metadata
+    static final class Count implements Command {
+        public static final Count INSTANCE = new Count();
+        static int count;
+
+        private Count() {}
+    }
+
+    @Test
+    void objectWithStateIsRefusedAsANewCommand() {
+        var protocol = new Protocol<>(flavour.of(Command.class), Codec.TEXT, Codec.TEXT);
+
+        assertThat(protocol.command(Reset.INSTANCE).toUtf8()).contains("Reset");
+        for (Command object : List.of(Annotate.INSTANCE, Count.INSTANCE, Flush.INSTANCE)) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> protocol.command(new Batch(List.of(object))))
+                    .withMessageContainingAll(object.getClass().getName(), "Make it a class");
+        }
     }
 
     @Test

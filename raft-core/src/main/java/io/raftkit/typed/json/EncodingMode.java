@@ -6,8 +6,9 @@ import java.util.function.Supplier;
 /**
  * The kind of value that a thread is encoding. Thread-local, so that it reaches JSON codecs inside other codecs.
  *
- * <p>Set by {@code Protocol} for commands, by {@code Queries} for queries, and by {@code ProtocolStateMachine} for
- * results. Read by {@code Format}, {@code OmittedFields}, {@code FixedOrder} and {@code BitSets}.
+ * <p>Set by {@code Protocol} for commands, by {@code Queries} for queries and answers, and by
+ * {@code ProtocolStateMachine} for results. Read by {@code MappedCodec}, {@code Format}, {@code OmittedFields},
+ * {@code FixedOrder} and {@code BitSets}.
  */
 public enum EncodingMode {
     /**
@@ -17,7 +18,7 @@ public enum EncodingMode {
     VALUE,
     /** A command. Empty fields marked with {@code Since} are omitted, so that earlier versions can read it. */
     COMMAND,
-    /** A query. Encoded like a {@link #VALUE}, but refused like a command if it would lose a field. */
+    /** A query or its answer. Encoded like a {@link #VALUE}, but refused like a command if it would change. */
     QUERY,
     /**
      * The result of a command that was appended below feature level 3. Encoded exactly as in release 0.3.0, because

@@ -14,7 +14,6 @@ import java.util.Set;
  * @param hasNewFields whether a field has {@code Since}, and so may be missing
  * @param unreadable an error message for each field or subtype that Jackson cannot create
  * @param hollow the names of classes that have fields, but none that the mapper can set
- * @param unmapped classes with fields that a command may lose
  * @param hasBitSets whether the type contains a {@code BitSet} for which the mapper has no format
  */
 record Findings(
@@ -25,14 +24,12 @@ record Findings(
         boolean hasNewFields,
         List<String> unreadable,
         List<String> hollow,
-        List<UnmappedFields> unmapped,
         boolean hasBitSets) {
     static final Findings NONE =
-            new Findings(Set.of(), Set.of(), Set.of(), Set.of(), false, List.of(), List.of(), List.of(), false);
+            new Findings(Set.of(), Set.of(), Set.of(), Set.of(), false, List.of(), List.of(), false);
 
     Findings withoutGetters() {
-        return new Findings(
-                untagged, subtypes, Set.of(), unwritableKeys, hasNewFields, unreadable, hollow, unmapped, hasBitSets);
+        return new Findings(untagged, subtypes, Set.of(), unwritableKeys, hasNewFields, unreadable, hollow, hasBitSets);
     }
 
     static IllegalArgumentException unwritable(Object key) {

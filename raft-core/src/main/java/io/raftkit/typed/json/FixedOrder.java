@@ -31,6 +31,8 @@ final class FixedOrder {
             Map.of(1, 1, 2, 2).getClass(),
             Map.of(1, 1, 2, 2).entrySet().getClass());
 
+    private static final Class<?> SINGLE_ENTRY = Map.of(1, 1).getClass();
+
     private record Keyed(String key, Object element) {}
 
     private FixedOrder() {}
@@ -38,6 +40,11 @@ final class FixedOrder {
     /** Whether a value of this type can have a random order. */
     static boolean mayApplyTo(Class<?> type) {
         return RANDOMLY_ORDERED.stream().anyMatch(type::isAssignableFrom);
+    }
+
+    /** Whether the value comes from a method such as {@code Set.copyOf}, whatever its size. */
+    static boolean isRandom(Object value) {
+        return RANDOMLY_ORDERED.contains(value.getClass()) || value.getClass() == SINGLE_ENTRY;
     }
 
     /** A sorted copy of a randomly ordered map or set; any other value itself. */

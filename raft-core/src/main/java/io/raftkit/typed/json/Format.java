@@ -1,8 +1,9 @@
 package io.raftkit.typed.json;
 
 import io.raftkit.model.Bytes;
-import io.raftkit.shapes.ApplyScope;
+import io.raftkit.shapes.Objections;
 import io.raftkit.shapes.Schema;
+import io.raftkit.shapes.SnapshotScope;
 import java.lang.reflect.Type;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -43,7 +44,8 @@ final class Format<T> {
     private final boolean writesPlainly;
     private final List<String> unreadable;
     private final List<String> hollow;
-    private final RoundTrip roundTrip;
+    private final Supplier<TypeRules> analysis;
+    private volatile @Nullable TypeRules rules;
 
     /** A mapper that also writes the methods of records that look like getters; null if there are none. */
     private final @Nullable Mapper withGetters;
@@ -64,21 +66,31 @@ final class Format<T> {
         Mapper extended = legacy.with(additions);
         Shape root = extended.shape(type);
         this.name = root.raw().getSimpleName();
-        Findings found = TypeAnalysis.of(root, additions, isStandard ? new Portability(extended) : null);
+        Findings found = TypeAnalysis.of(root, additions);
         this.mapper = legacy.with(additions.with(found));
         this.withGetters = found.getters().isEmpty() ? null : legacy.with(additions.with(found.withoutGetters()));
         this.isStrict = additions.isStrict();
         this.unreadable = found.unreadable();
         this.hollow = found.hollow();
-        this.roundTrip = new RoundTrip(type, mapper, found.unmapped());
+        this.analysis = () -> new TypeRules(type, mapper, additions, isStandard);
         this.readsPlainly = isStandard && PlainTypes.isReadPlainly(type) && acceptsAllSmallValues(mapper);
         this.shallow = readsPlainly ? mapper.shallow(MAX_DEPTH) : mapper;
         this.writesPlainly = readsPlainly && withGetters == null && PlainTypes.isWrittenPlainly(type);
         // Analyse again: the additions have given all subtypes names, and those names may collide.
-        if (!TypeAnalysis.of(mapper.shape(type), additions, null).untagged().isEmpty()) {
+        if (!TypeAnalysis.of(mapper.shape(type), additions).untagged().isEmpty()) {
             throw new IllegalArgumentException("JSON cannot be read back: " + name + " contains a sealed type, and the"
                     + " mapper cannot write the names of its subtypes. Enable MapperFeature.USE_ANNOTATIONS");
         }
+    }
+
+    /** Created without a lock: racing threads create equivalent rules. */
+    TypeRules rules() {
+        TypeRules known = rules;
+        if (known == null) {
+            known = analysis.get();
+            rules = known;
+        }
+        return known;
     }
 
     /** Returns the schema, which is computed only once. */
@@ -113,15 +125,21 @@ final class Format<T> {
         return encoded;
     }
 
-    /**
-     * Rejects a new command or query that would lose a field. Skipped inside {@code apply}, where all RaftKit releases
-     * must behave identically.
-     */
-    void refuseToSendLosses(T value, Bytes encoded) {
-        if (roundTrip.mayLose(value)
-                && (EncodingMode.COMMAND.isCurrent() || EncodingMode.QUERY.isCurrent())
-                && !ApplyScope.isEntered()) {
-            roundTrip.checkSent(value, encoded, () -> read(encoded, false).value());
+    /** Why a new value would not arrive as it is sent; null if it would. */
+    @Nullable
+    String objectionTo(T value, Bytes encoded) {
+        boolean isLongSnapshot =
+                encoded.length() > OmittedFields.LONG_SNAPSHOT_BYTES && SnapshotScope.current() != null;
+        return inspect(() -> isLongSnapshot
+                ? null
+                : Inspection.ofSent(rules(), value, () -> read(encoded, true).value()));
+    }
+
+    private @Nullable String inspect(Supplier<@Nullable String> inspection) {
+        try {
+            return rules().objection != null ? rules().objection : inspection.get();
+        } catch (RuntimeException | StackOverflowError _) {
+            return null; // a getter or the decoder fails, so the reader gets that failure, and no changed value
         }
     }
 
@@ -200,13 +218,15 @@ final class Format<T> {
 
     /** Finds the data in {@code encoded} that decoding with this format would drop. */
     LossyReadDetector losses(Bytes encoded, Tree.Builder builder) {
-        return withEnoughStack(encoded, () -> {
-            try {
-                return new LossyReadDetector(mapper.parse(encoded, builder), schema(), schema());
-            } catch (JsonFailure e) {
-                throw unreadable(e.getMessage(), e.getCause());
-            }
-        });
+        return withEnoughStack(encoded, () -> new LossyReadDetector(parse(encoded, builder), schema(), schema()));
+    }
+
+    private Tree parse(Bytes encoded, Tree.Builder builder) {
+        try {
+            return mapper.parse(encoded, builder);
+        } catch (JsonFailure e) {
+            throw unreadable(e.getMessage(), e.getCause());
+        }
     }
 
     /** The JSON type in which the mapper writes a simple value. */
@@ -218,12 +238,11 @@ final class Format<T> {
         }
     }
 
-    /**
-     * Refuses a new command if decoding it as {@code value} has dropped a field, or truncated a number such as 5.99.
-     */
+    /** Refuses a new command if decoding it as {@code value} has lost its order, or truncated a number such as 5.99. */
     void refuseLosses(Bytes encoded, T value) {
-        if (roundTrip.mayLose(value)) {
-            roundTrip.checkReceived(encoded, value);
+        if (!rules().isExact(value)) {
+            Objections.raise(inspect(
+                    () -> Inspection.ofReceived(rules(), value, () -> parse(encoded, new Tree.Builder()))));
         }
         if (!ByteScans.mayHaveFraction(encoded) || isWrittenAs(value, encoded)) {
             return;

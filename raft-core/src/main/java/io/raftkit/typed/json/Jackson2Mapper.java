@@ -15,7 +15,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.cfg.MapperConfig;
 import com.fasterxml.jackson.databind.cfg.MutableConfigOverride;
+import com.fasterxml.jackson.databind.introspect.AccessorNamingStrategy;
+import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
 import com.fasterxml.jackson.databind.introspect.DefaultAccessorNamingStrategy;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
@@ -137,11 +140,20 @@ public final class Jackson2Mapper extends Mapper {
 
     @Override
     Mapper namingLikeOtherJackson() {
-        ObjectMapper copy = new Copy(json)
-                .setAccessorNaming(new DefaultAccessorNamingStrategy.Provider().withFirstCharAcceptance(false, false));
+        ObjectMapper copy = new Copy(json).setAccessorNaming(new Jackson3Naming());
         copy.setConfig(copy.getSerializationConfig().with(MapperFeature.USE_STD_BEAN_NAMING));
         copy.setConfig(copy.getDeserializationConfig().with(MapperFeature.USE_STD_BEAN_NAMING));
         return new Jackson2Mapper(copy, isUnlimited);
+    }
+
+    /** Jackson 3 needs a capital after the prefix of an accessor. The methods of a builder may have no prefix. */
+    private static final class Jackson3Naming extends DefaultAccessorNamingStrategy.Provider {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        public AccessorNamingStrategy forPOJO(MapperConfig<?> config, AnnotatedClass type) {
+            return withFirstCharAcceptance(false, false).forPOJO(config, type);
+        }
     }
 
     @Override

@@ -1,19 +1,14 @@
 package io.raftkit.typed.json;
 
-import com.fasterxml.jackson.annotation.JsonAnySetter;
-import com.fasterxml.jackson.annotation.JsonFormat;
-import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonIncludeProperties;
-import com.fasterxml.jackson.annotation.JsonSubTypes;
-import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyName;
 import com.fasterxml.jackson.databind.SerializationFeature;
@@ -28,13 +23,16 @@ import com.fasterxml.jackson.databind.deser.impl.BeanAsArrayDeserializer;
 import com.fasterxml.jackson.databind.deser.impl.UnsupportedTypeDeserializer;
 import com.fasterxml.jackson.databind.deser.std.EnumDeserializer;
 import com.fasterxml.jackson.databind.introspect.AnnotatedClassResolver;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import com.fasterxml.jackson.databind.ser.impl.UnknownSerializer;
+import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
 import com.fasterxml.jackson.databind.ser.std.StdKeySerializers;
 import java.lang.reflect.Modifier;
 import java.time.Month;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -88,26 +86,101 @@ record Jackson2Shape(ObjectMapper json, JavaType type) implements Shape {
     }
 
     private JsonDeserializer<?> reader() throws JsonFailure {
+        JsonDeserializer<?> reader = ask(() -> context().findContextualValueDeserializer(type, null));
+        while (reader.getDelegatee() != null
+                && reader.handledType() == reader.getDelegatee().handledType()) {
+            reader = reader.getDelegatee();
+        }
+        return reader;
+    }
+
+    private static <T extends @Nullable Object> T ask(Question<T, JsonMappingException> question) throws JsonFailure {
         try {
-            JsonDeserializer<?> reader = context().findContextualValueDeserializer(type, null);
-            while (reader.getDelegatee() != null
-                    && reader.handledType() == reader.getDelegatee().handledType()) {
-                reader = reader.getDelegatee();
-            }
-            return reader;
+            return question.run();
         } catch (JsonMappingException e) {
             throw Jackson2Mapper.failure(e);
         }
     }
 
     private boolean isWritable() throws JsonFailure {
-        try {
-            return !(json.getSerializerProviderInstance().findValueSerializer(type) instanceof UnknownSerializer)
-                    || (raw().getDeclaredFields().length == 0
-                            && !json.isEnabled(SerializationFeature.FAIL_ON_EMPTY_BEANS));
-        } catch (JsonMappingException e) {
-            throw Jackson2Mapper.failure(e);
-        }
+        return !(writer() instanceof UnknownSerializer)
+                || (raw().getDeclaredFields().length == 0 && !json.isEnabled(SerializationFeature.FAIL_ON_EMPTY_BEANS));
+    }
+
+    private Object writer() throws JsonFailure {
+        // A serializer that is first requested by its JavaType is never cached for its class, which slows each write.
+        var context = json.getSerializerProviderInstance();
+        return ask(
+                () -> type.hasGenericTypes() ? context.findValueSerializer(type) : context.findValueSerializer(raw()));
+    }
+
+    @Override
+    public boolean isWrittenByFields() throws JsonFailure {
+        Object writer = writer();
+        return writer instanceof BeanSerializerBase || writer instanceof UnknownSerializer;
+    }
+
+    @Override
+    public List<Part> parts() {
+        BeanDescription bean = json.getSerializationConfig().introspect(type);
+        return Stream.concat(
+                        bean.findProperties().stream()
+                                .filter(BeanPropertyDefinition::couldSerialize)
+                                .map(each -> part(each.getName(), each.getAccessor(), each.getField())),
+                        Stream.ofNullable(bean.findAnyGetter()).map(each -> part("", each, null)))
+                .toList();
+    }
+
+    @Override
+    public List<Part> value() {
+        AnnotatedMember value = json.getSerializationConfig().introspect(type).findJsonValueAccessor();
+        return value == null ? List.of() : List.of(part("", value, null));
+    }
+
+    private Part part(String name, AnnotatedMember accessor, @Nullable AnnotatedMember field) {
+        JsonSerialize writer = accessor.getAnnotation(JsonSerialize.class);
+        JsonDeserialize reader = accessor.getAnnotation(JsonDeserialize.class);
+        accessor.fixAccess(false);
+        return new Part(
+                name,
+                accessor.getMember(),
+                field == null ? null : field.getMember(),
+                new Jackson2Shape(json, accessor.getType()),
+                accessor::getAnnotation,
+                isCustom(reader) || (writer != null && writer.as() == Void.class && writer.contentAs() == Void.class),
+                (writer != null && writer.contentUsing() != JsonSerializer.None.class)
+                        || (reader != null && reader.contentUsing() != JsonDeserializer.None.class),
+                accessor::getValue);
+    }
+
+    private static boolean isCustom(@Nullable JsonDeserialize reader) {
+        return reader != null && reader.as() == Void.class && reader.contentAs() == Void.class;
+    }
+
+    @Override
+    public Annotations annotations() {
+        var config = json.getDeserializationConfig();
+        return AnnotatedClassResolver.resolve(config, type, config)::getAnnotation;
+    }
+
+    @Override
+    public List<Declared> members() {
+        BeanDescription bean = json.getDeserializationConfig().introspect(type);
+        List<Declared> members = new ArrayList<>();
+        bean.getClassInfo().fields().forEach(each -> members.add(new Declared(each.getName(), each::getAnnotation)));
+        bean.getClassInfo()
+                .memberMethods()
+                .forEach(each -> members.add(new Declared(each.getName(), each::getAnnotation)));
+        bean.findProperties().stream()
+                .filter(BeanPropertyDefinition::hasConstructorParameter)
+                .forEach(each -> members.add(
+                        new Declared(each.getInternalName(), each.getConstructorParameter()::getAnnotation)));
+        return members;
+    }
+
+    @Override
+    public @Nullable Class<?> keyClass() {
+        return type.getKeyType() == null ? null : type.getKeyType().getRawClass();
     }
 
     @Override
@@ -124,11 +197,7 @@ record Jackson2Shape(ObjectMapper json, JavaType type) implements Shape {
     }
 
     private @Nullable TypeSerializer tags() throws JsonFailure {
-        try {
-            return json.getSerializerProviderInstance().findTypeSerializer(type);
-        } catch (JsonMappingException e) {
-            throw Jackson2Mapper.failure(e);
-        }
+        return ask(() -> json.getSerializerProviderInstance().findTypeSerializer(type));
     }
 
     @Override
@@ -154,35 +223,9 @@ record Jackson2Shape(ObjectMapper json, JavaType type) implements Shape {
     }
 
     @Override
-    public @Nullable Class<?> keysByToString() throws JsonFailure {
-        JavaType key = type.getKeyType();
-        try {
-            return key != null
-                            && !key.isJavaLangObject()
-                            && (json.getSerializerProviderInstance().findKeySerializer(key, null)
-                                    instanceof StdKeySerializers.Default)
-                    ? key.getRawClass()
-                    : null;
-        } catch (JsonMappingException e) {
-            throw Jackson2Mapper.failure(e);
-        }
-    }
-
-    @Override
-    public Map<String, Shape> fields() throws JsonFailure {
-        Map<String, Shape> fields = new LinkedHashMap<>();
-        Set<String> ignored = ignoredNames();
-        ((BeanDeserializerBase) reader()).properties().forEachRemaining(field -> {
-            JsonDeserialize own = field.getAnnotation(JsonDeserialize.class);
-            if ((own == null || own.as() != Void.class || own.contentAs() != Void.class)
-                    && field.getAnnotation(JsonTypeInfo.class) == null
-                    && field.getAnnotation(JsonSubTypes.class) == null
-                    && !ignored.contains(field.getName())
-                    && field.getInjectableValueId() == null) {
-                fields.put(field.getName(), new Jackson2Shape(json, field.getType()));
-            }
-        });
-        return fields;
+    public boolean writesKeysByToString() throws JsonFailure {
+        return ask(() -> json.getSerializerProviderInstance().findKeySerializer(type.getKeyType(), null))
+                instanceof StdKeySerializers.Default;
     }
 
     /** The property names that Jackson ignores when reading. A record's constructor still has parameters for them. */
@@ -191,8 +234,7 @@ record Jackson2Shape(ObjectMapper json, JavaType type) implements Shape {
         BeanDescription bean = json.getDeserializationConfig().introspect(type);
         var _ = bean.findProperties(); // collects the ignored names
         Set<String> names = new HashSet<>(bean.getIgnoredPropertyNames());
-        JsonIgnoreProperties.Value listed =
-                json.getDeserializationConfig().getDefaultPropertyIgnorals(raw(), bean.getClassInfo());
+        JsonIgnoreProperties.Value listed = ignorals();
         if (listed != null) {
             names.addAll(listed.findIgnoredForDeserialization());
         }
@@ -208,19 +250,9 @@ record Jackson2Shape(ObjectMapper json, JavaType type) implements Shape {
     }
 
     @Override
-    public Set<String> removedNames() {
+    public JsonIgnoreProperties.@Nullable Value ignorals() {
         var config = json.getDeserializationConfig();
-        JsonIgnoreProperties.Value listed =
-                config.getDefaultPropertyIgnorals(raw(), AnnotatedClassResolver.resolve(config, type, config));
-        return listed == null || listed.getAllowGetters() ? Set.of() : listed.findIgnoredForDeserialization();
-    }
-
-    @Override
-    public boolean ignoresUnknown() {
-        var config = json.getDeserializationConfig();
-        JsonIgnoreProperties.Value listed =
-                config.getDefaultPropertyIgnorals(raw(), AnnotatedClassResolver.resolve(config, type, config));
-        return listed != null && listed.getIgnoreUnknown();
+        return config.getDefaultPropertyIgnorals(raw(), AnnotatedClassResolver.resolve(config, type, config));
     }
 
     @Override
@@ -239,16 +271,10 @@ record Jackson2Shape(ObjectMapper json, JavaType type) implements Shape {
 
     @Override
     public Map<String, Property> properties() throws JsonFailure {
-        Map<String, Shape> plain = fields();
-        Map<String, Property> all = new HashMap<>();
+        Map<String, Property> all = new LinkedHashMap<>();
         ((BeanDeserializerBase) reader()).properties().forEachRemaining(field -> {
-            boolean isOwn = Stream.of(
-                            JsonSerialize.class,
-                            JsonFormat.class,
-                            JsonIgnoreProperties.class,
-                            JsonIncludeProperties.class,
-                            JsonIdentityInfo.class)
-                    .anyMatch(each -> field.getAnnotation(each) != null);
+            boolean isPlain =
+                    !isCustom(field.getAnnotation(JsonDeserialize.class)) && field.getInjectableValueId() == null;
             boolean isRequired = field instanceof CreatorProperty
                     && field.getInjectableValueId() == null
                     && (field.isRequired()
@@ -256,7 +282,9 @@ record Jackson2Shape(ObjectMapper json, JavaType type) implements Shape {
             all.put(
                     field.getName(),
                     new Property(
-                            isOwn ? null : plain.get(field.getName()),
+                            isPlain ? new Jackson2Shape(json, field.getType()) : null,
+                            field::getAnnotation,
+                            field.getAnnotation(JsonSerialize.class) != null,
                             field.findAliases(json.getDeserializationConfig()).stream()
                                     .map(PropertyName::getSimpleName)
                                     .toList(),
@@ -290,13 +318,7 @@ record Jackson2Shape(ObjectMapper json, JavaType type) implements Shape {
                 || description.getClassInfo().hasAnnotation(JsonIncludeProperties.class)
                 || description.findProperties().stream()
                         .map(BeanPropertyDefinition::getPrimaryMember)
-                        .anyMatch(each -> each != null
-                                && (each.hasAnnotation(JsonUnwrapped.class)
-                                        || each.hasAnnotation(JsonAnySetter.class)
-                                        || (each.hasAnnotation(JsonTypeInfo.class)
-                                                && each.getAnnotation(JsonTypeInfo.class)
-                                                                .include()
-                                                        == JsonTypeInfo.As.EXTERNAL_PROPERTY)));
+                        .anyMatch(each -> each != null && ((Annotations) each::getAnnotation).flatten());
     }
 
     @Override
@@ -312,30 +334,21 @@ record Jackson2Shape(ObjectMapper json, JavaType type) implements Shape {
     @Override
     public @Nullable Shape key() throws JsonFailure {
         JavaType key = type.getKeyType();
-        try {
-            boolean isSimple = key.isEnumType() || ScalarTypes.describe(key.getRawClass()) != null;
-            return isSimple && Shape.isStandard(context().findKeyDeserializer(key, null))
-                    ? new Jackson2Shape(json, key)
-                    : null;
-        } catch (JsonMappingException e) {
-            throw Jackson2Mapper.failure(e);
-        }
+        boolean isSimple = key.isEnumType() || ScalarTypes.describe(key.getRawClass()) != null;
+        return isSimple && Shape.isStandard(ask(() -> context().findKeyDeserializer(key, null)))
+                ? new Jackson2Shape(json, key)
+                : null;
     }
 
     @Override
     public @Nullable String tagging() throws JsonFailure {
-        try {
-            var tags = json.getDeserializationConfig().findTypeDeserializer(type);
-            if (tags == null
-                    || tags.getTypeInclusion() == null
-                    || !Shape.isStandard(tags.getTypeIdResolver())
-                    || tags.getDefaultImpl() != null) {
-                return null;
-            }
-            return taggingBy(tags.getTypeIdResolver().getMechanism(), tags.getTypeInclusion(), tags.getPropertyName());
-        } catch (JsonMappingException e) {
-            throw Jackson2Mapper.failure(e);
-        }
+        var tags = ask(() -> json.getDeserializationConfig().findTypeDeserializer(type));
+        return tags == null
+                        || tags.getTypeInclusion() == null
+                        || !Shape.isStandard(tags.getTypeIdResolver())
+                        || tags.getDefaultImpl() != null
+                ? null
+                : taggingBy(tags.getTypeIdResolver().getMechanism(), tags.getTypeInclusion(), tags.getPropertyName());
     }
 
     @Override

@@ -1,16 +1,11 @@
 package io.raftkit.typed.json;
 
-import com.fasterxml.jackson.annotation.JsonAnySetter;
-import com.fasterxml.jackson.annotation.JsonFormat;
-import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonIncludeProperties;
-import com.fasterxml.jackson.annotation.JsonSubTypes;
-import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.lang.reflect.Modifier;
 import java.time.Month;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -38,9 +33,11 @@ import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import tools.jackson.databind.deser.impl.UnsupportedTypeDeserializer;
 import tools.jackson.databind.deser.jdk.EnumDeserializer;
 import tools.jackson.databind.introspect.AnnotatedClassResolver;
+import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.jsontype.NamedType;
 import tools.jackson.databind.jsontype.TypeSerializer;
+import tools.jackson.databind.ser.bean.BeanSerializerBase;
 import tools.jackson.databind.ser.impl.UnknownSerializer;
 import tools.jackson.databind.ser.jdk.JDKKeySerializers;
 
@@ -86,26 +83,102 @@ record Jackson3Shape(ObjectMapper json, JavaType type) implements Shape {
     }
 
     private ValueDeserializer<?> reader() throws JsonFailure {
+        ValueDeserializer<?> reader =
+                ask(() -> json._deserializationContext().findContextualValueDeserializer(type, null));
+        while (reader.getDelegatee() != null
+                && reader.handledType() == reader.getDelegatee().handledType()) {
+            reader = reader.getDelegatee();
+        }
+        return reader;
+    }
+
+    private static <T extends @Nullable Object> T ask(Question<T, JacksonException> question) throws JsonFailure {
         try {
-            ValueDeserializer<?> reader = json._deserializationContext().findContextualValueDeserializer(type, null);
-            while (reader.getDelegatee() != null
-                    && reader.handledType() == reader.getDelegatee().handledType()) {
-                reader = reader.getDelegatee();
-            }
-            return reader;
+            return question.run();
         } catch (JacksonException e) {
             throw Jackson3Mapper.failure(e);
         }
     }
 
     private boolean isWritable() throws JsonFailure {
-        try {
-            return !(json._serializationContext().findValueSerializer(type) instanceof UnknownSerializer)
-                    || (raw().getDeclaredFields().length == 0
-                            && !json.isEnabled(SerializationFeature.FAIL_ON_EMPTY_BEANS));
-        } catch (JacksonException e) {
-            throw Jackson3Mapper.failure(e);
-        }
+        return !(writer() instanceof UnknownSerializer)
+                || (raw().getDeclaredFields().length == 0 && !json.isEnabled(SerializationFeature.FAIL_ON_EMPTY_BEANS));
+    }
+
+    private Object writer() throws JsonFailure {
+        // A serializer that is first requested by its JavaType is never cached for its class, which slows each write.
+        var context = json._serializationContext();
+        return ask(
+                () -> type.hasGenericTypes() ? context.findValueSerializer(type) : context.findValueSerializer(raw()));
+    }
+
+    @Override
+    public boolean isWrittenByFields() throws JsonFailure {
+        Object writer = writer();
+        return writer instanceof BeanSerializerBase || writer instanceof UnknownSerializer;
+    }
+
+    @Override
+    public List<Part> parts() {
+        BeanDescription bean = json._serializationContext().introspectBeanDescription(type);
+        return Stream.concat(
+                        bean.findProperties().stream()
+                                .filter(BeanPropertyDefinition::couldSerialize)
+                                .map(each -> part(each.getName(), each.getAccessor(), each.getField())),
+                        Stream.ofNullable(bean.findAnyGetter()).map(each -> part("", each, null)))
+                .toList();
+    }
+
+    @Override
+    public List<Part> value() {
+        AnnotatedMember value =
+                json._serializationContext().introspectBeanDescription(type).findJsonValueAccessor();
+        return value == null ? List.of() : List.of(part("", value, null));
+    }
+
+    private Part part(String name, AnnotatedMember accessor, @Nullable AnnotatedMember field) {
+        JsonSerialize writer = accessor.getAnnotation(JsonSerialize.class);
+        accessor.fixAccess(false);
+        return new Part(
+                name,
+                accessor.getMember(),
+                field == null ? null : field.getMember(),
+                new Jackson3Shape(json, accessor.getType()),
+                accessor::getAnnotation,
+                isCustom(accessor.getAnnotation(JsonDeserialize.class))
+                        || (writer != null && writer.as() == Void.class && writer.contentAs() == Void.class),
+                false,
+                accessor::getValue);
+    }
+
+    private static boolean isCustom(@Nullable JsonDeserialize reader) {
+        return reader != null && reader.as() == Void.class && reader.contentAs() == Void.class;
+    }
+
+    @Override
+    public Annotations annotations() {
+        var config = json.deserializationConfig();
+        return AnnotatedClassResolver.resolve(config, type, config)::getAnnotation;
+    }
+
+    @Override
+    public List<Declared> members() {
+        BeanDescription bean = json._deserializationContext().introspectBeanDescription(type);
+        List<Declared> members = new ArrayList<>();
+        bean.getClassInfo().fields().forEach(each -> members.add(new Declared(each.getName(), each::getAnnotation)));
+        bean.getClassInfo()
+                .memberMethods()
+                .forEach(each -> members.add(new Declared(each.getName(), each::getAnnotation)));
+        bean.findProperties().stream()
+                .filter(BeanPropertyDefinition::hasConstructorParameter)
+                .forEach(each -> members.add(
+                        new Declared(each.getInternalName(), each.getConstructorParameter()::getAnnotation)));
+        return members;
+    }
+
+    @Override
+    public @Nullable Class<?> keyClass() {
+        return type.getKeyType() == null ? null : type.getKeyType().getRawClass();
     }
 
     @Override
@@ -122,11 +195,7 @@ record Jackson3Shape(ObjectMapper json, JavaType type) implements Shape {
     }
 
     private @Nullable TypeSerializer tags() throws JsonFailure {
-        try {
-            return json._serializationContext().findTypeSerializer(type);
-        } catch (JacksonException e) {
-            throw Jackson3Mapper.failure(e);
-        }
+        return ask(() -> json._serializationContext().findTypeSerializer(type));
     }
 
     @Override
@@ -151,35 +220,9 @@ record Jackson3Shape(ObjectMapper json, JavaType type) implements Shape {
     }
 
     @Override
-    public @Nullable Class<?> keysByToString() throws JsonFailure {
-        JavaType key = type.getKeyType();
-        try {
-            return key != null
-                            && !key.isJavaLangObject()
-                            && (json._serializationContext().findKeySerializer(key, null)
-                                    instanceof JDKKeySerializers.Default)
-                    ? key.getRawClass()
-                    : null;
-        } catch (JacksonException e) {
-            throw Jackson3Mapper.failure(e);
-        }
-    }
-
-    @Override
-    public Map<String, Shape> fields() throws JsonFailure {
-        Map<String, Shape> fields = new LinkedHashMap<>();
-        Set<String> ignored = ignoredNames();
-        ((BeanDeserializerBase) reader()).properties().forEachRemaining(field -> {
-            JsonDeserialize own = field.getAnnotation(JsonDeserialize.class);
-            if ((own == null || own.as() != Void.class || own.contentAs() != Void.class)
-                    && field.getAnnotation(JsonTypeInfo.class) == null
-                    && field.getAnnotation(JsonSubTypes.class) == null
-                    && !ignored.contains(field.getName())
-                    && field.getInjectableValueId() == null) {
-                fields.put(field.getName(), new Jackson3Shape(json, field.getType()));
-            }
-        });
-        return fields;
+    public boolean writesKeysByToString() throws JsonFailure {
+        return ask(() -> json._serializationContext().findKeySerializer(type.getKeyType(), null))
+                instanceof JDKKeySerializers.Default;
     }
 
     /** The property names that Jackson ignores when reading. A record's constructor still has parameters for them. */
@@ -188,8 +231,7 @@ record Jackson3Shape(ObjectMapper json, JavaType type) implements Shape {
         BeanDescription bean = json._deserializationContext().introspectBeanDescription(type);
         var _ = bean.findProperties(); // collects the ignored names
         Set<String> names = new HashSet<>(bean.getIgnoredPropertyNames());
-        JsonIgnoreProperties.Value listed =
-                json.deserializationConfig().getDefaultPropertyIgnorals(raw(), bean.getClassInfo());
+        JsonIgnoreProperties.Value listed = ignorals();
         if (listed != null) {
             names.addAll(listed.findIgnoredForDeserialization());
         }
@@ -205,19 +247,9 @@ record Jackson3Shape(ObjectMapper json, JavaType type) implements Shape {
     }
 
     @Override
-    public Set<String> removedNames() {
+    public JsonIgnoreProperties.@Nullable Value ignorals() {
         var config = json.deserializationConfig();
-        JsonIgnoreProperties.Value listed =
-                config.getDefaultPropertyIgnorals(raw(), AnnotatedClassResolver.resolve(config, type, config));
-        return listed == null || listed.getAllowGetters() ? Set.of() : listed.findIgnoredForDeserialization();
-    }
-
-    @Override
-    public boolean ignoresUnknown() {
-        var config = json.deserializationConfig();
-        JsonIgnoreProperties.Value listed =
-                config.getDefaultPropertyIgnorals(raw(), AnnotatedClassResolver.resolve(config, type, config));
-        return listed != null && listed.getIgnoreUnknown();
+        return config.getDefaultPropertyIgnorals(raw(), AnnotatedClassResolver.resolve(config, type, config));
     }
 
     @Override
@@ -236,16 +268,10 @@ record Jackson3Shape(ObjectMapper json, JavaType type) implements Shape {
 
     @Override
     public Map<String, Property> properties() throws JsonFailure {
-        Map<String, Shape> plain = fields();
-        Map<String, Property> all = new HashMap<>();
+        Map<String, Property> all = new LinkedHashMap<>();
         ((BeanDeserializerBase) reader()).properties().forEachRemaining(field -> {
-            boolean isOwn = Stream.of(
-                            JsonSerialize.class,
-                            JsonFormat.class,
-                            JsonIgnoreProperties.class,
-                            JsonIncludeProperties.class,
-                            JsonIdentityInfo.class)
-                    .anyMatch(each -> field.getAnnotation(each) != null);
+            boolean isPlain =
+                    !isCustom(field.getAnnotation(JsonDeserialize.class)) && field.getInjectableValueId() == null;
             boolean isRequired = field instanceof CreatorProperty
                     && field.getInjectableValueId() == null
                     && (field.isRequired()
@@ -253,7 +279,9 @@ record Jackson3Shape(ObjectMapper json, JavaType type) implements Shape {
             all.put(
                     field.getName(),
                     new Property(
-                            isOwn ? null : plain.get(field.getName()),
+                            isPlain ? new Jackson3Shape(json, field.getType()) : null,
+                            field::getAnnotation,
+                            field.getAnnotation(JsonSerialize.class) != null,
                             field.findAliases(json.deserializationConfig()).stream()
                                     .map(PropertyName::getSimpleName)
                                     .toList(),
@@ -287,13 +315,7 @@ record Jackson3Shape(ObjectMapper json, JavaType type) implements Shape {
                 || description.getClassInfo().hasAnnotation(JsonIncludeProperties.class)
                 || description.findProperties().stream()
                         .map(BeanPropertyDefinition::getPrimaryMember)
-                        .anyMatch(each -> each != null
-                                && (each.hasAnnotation(JsonUnwrapped.class)
-                                        || each.hasAnnotation(JsonAnySetter.class)
-                                        || (each.hasAnnotation(JsonTypeInfo.class)
-                                                && each.getAnnotation(JsonTypeInfo.class)
-                                                                .include()
-                                                        == JsonTypeInfo.As.EXTERNAL_PROPERTY)));
+                        .anyMatch(each -> each != null && ((Annotations) each::getAnnotation).flatten());
     }
 
     @Override
@@ -309,30 +331,23 @@ record Jackson3Shape(ObjectMapper json, JavaType type) implements Shape {
     @Override
     public @Nullable Shape key() throws JsonFailure {
         JavaType key = type.getKeyType();
-        try {
-            boolean isSimple = key.isEnumType() || ScalarTypes.describe(key.getRawClass()) != null;
-            return isSimple && Shape.isStandard(json._deserializationContext().findKeyDeserializer(key, null))
-                    ? new Jackson3Shape(json, key)
-                    : null;
-        } catch (JacksonException e) {
-            throw Jackson3Mapper.failure(e);
-        }
+        boolean isSimple = key.isEnumType() || ScalarTypes.describe(key.getRawClass()) != null;
+        return isSimple
+                        && Shape.isStandard(
+                                ask(() -> json._deserializationContext().findKeyDeserializer(key, null)))
+                ? new Jackson3Shape(json, key)
+                : null;
     }
 
     @Override
     public @Nullable String tagging() throws JsonFailure {
-        try {
-            var tags = json._deserializationContext().findTypeDeserializer(type);
-            if (tags == null
-                    || tags.getTypeInclusion() == null
-                    || !Shape.isStandard(tags.getTypeIdResolver())
-                    || tags.getDefaultImpl() != null) {
-                return null;
-            }
-            return taggingBy(tags.getTypeIdResolver().getMechanism(), tags.getTypeInclusion(), tags.getPropertyName());
-        } catch (JacksonException e) {
-            throw Jackson3Mapper.failure(e);
-        }
+        var tags = ask(() -> json._deserializationContext().findTypeDeserializer(type));
+        return tags == null
+                        || tags.getTypeInclusion() == null
+                        || !Shape.isStandard(tags.getTypeIdResolver())
+                        || tags.getDefaultImpl() != null
+                ? null
+                : taggingBy(tags.getTypeIdResolver().getMechanism(), tags.getTypeInclusion(), tags.getPropertyName());
     }
 
     @Override

@@ -35,7 +35,7 @@ final class OmittedFields {
      * Above this size, a snapshot gets the costly round trip only for fields newer than the cluster's active
      * application version.
      */
-    private static final int LONG_SNAPSHOT_BYTES = 1 << 16;
+    static final int LONG_SNAPSHOT_BYTES = 1 << 16;
 
     private static final Set<Object> EMPTY =
             Set.of(Optional.empty(), OptionalInt.empty(), OptionalLong.empty(), OptionalDouble.empty());

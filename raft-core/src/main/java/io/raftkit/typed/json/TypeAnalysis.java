@@ -34,7 +34,6 @@ final class TypeAnalysis {
     }
 
     private final Additions additions;
-    private final @Nullable Portability portability;
     private final Set<String> visited = new HashSet<>();
     private final Set<Class<?>> untagged = new HashSet<>();
     private final Set<Class<?>> subtypes = new LinkedHashSet<>();
@@ -42,23 +41,20 @@ final class TypeAnalysis {
     private final Set<Class<?>> unwritableKeys = new HashSet<>();
     private final List<String> unreadable = new ArrayList<>();
     private final List<String> hollow = new ArrayList<>();
-    private final List<UnmappedFields> unmapped = new ArrayList<>();
     private boolean hasBitSets;
     private boolean hasNewFields;
 
-    private TypeAnalysis(Additions additions, @Nullable Portability portability) {
+    private TypeAnalysis(Additions additions) {
         this.additions = additions;
-        this.portability = portability;
     }
 
     /**
      * Analyses a type.
      *
-     * @param portability null unless the class path has chosen the mapper
      * @throws IllegalArgumentException if its values could not be read back
      */
-    static Findings of(Shape root, Additions additions, @Nullable Portability portability) {
-        TypeAnalysis analysis = new TypeAnalysis(additions, portability);
+    static Findings of(Shape root, Additions additions) {
+        TypeAnalysis analysis = new TypeAnalysis(additions);
         analysis.visit(root, root.raw().getSimpleName());
         return new Findings(
                 analysis.untagged,
@@ -68,18 +64,10 @@ final class TypeAnalysis {
                 analysis.hasNewFields,
                 analysis.unreadable,
                 analysis.hollow,
-                analysis.unmapped,
                 analysis.hasBitSets);
     }
 
-    private void checkDeclaration(Class<?> type) {
-        if (portability != null) {
-            portability.checkDeclaration(type);
-        }
-    }
-
     private void visit(Shape shape, String place) {
-        checkDeclaration(shape.raw());
         try {
             Shape.Kind kind = shape.kind();
             if (kind == Shape.Kind.CONTAINER) {
@@ -118,12 +106,9 @@ final class TypeAnalysis {
         if (additions.optionals() && shape.raw() == Optional.class && content.raw() == Optional.class) {
             throw refusal(place, "is an Optional of an Optional, and both are null if empty. Put one into a record");
         }
-        Class<?> key = shape.keysByToString();
-        if (key != null) {
-            checkDeclaration(key);
-            if (lacksToString(key)) {
-                unwritableKeys.add(key);
-            }
+        Class<?> key = shape.keyClass();
+        if (key != null && key != Object.class && shape.writesKeysByToString() && lacksToString(key)) {
+            unwritableKeys.add(key);
         }
         // A class such as "Tree extends ArrayList<Tree>" contains itself.
         if (content.kind() != Shape.Kind.CONTAINER || visited.add(place + " " + content.name())) {
@@ -180,7 +165,6 @@ final class TypeAnalysis {
     private void visitSubtype(Shape shape, String place, Set<Class<?>> siblings, @Nullable String tag)
             throws JsonFailure {
         Class<?> raw = shape.raw();
-        checkDeclaration(raw);
         switch (shape.kind()) {
             case FIELDS -> visitFields(shape);
             case OPAQUE -> throw opaque(shape, place);
@@ -197,7 +181,7 @@ final class TypeAnalysis {
     }
 
     /** The subtypes of a sealed type at all levels. Excludes enums, which count as sealed if a constant has a body. */
-    private static Stream<Class<?>> permitted(Class<?> type) {
+    static Stream<Class<?>> permitted(Class<?> type) {
         if (!type.isSealed() || type.isEnum()) {
             return Stream.empty();
         }
@@ -227,17 +211,12 @@ final class TypeAnalysis {
                 hollow.add(raw.getName());
             }
         }
-        if (!raw.isRecord()) {
-            try {
-                UnmappedFields.of(shape).ifPresent(unmapped::add);
-            } catch (RuntimeException | LinkageError e) {
-                // Jackson cannot write the class, which does no harm while the class is only read.
+        shape.properties().forEach((name, field) -> {
+            Shape read = field.read();
+            if (read != null) {
+                visitPart(() -> visit(read, raw.getSimpleName() + "." + name));
             }
-            if (portability != null) {
-                portability.checkNames(raw);
-            }
-        }
-        shape.fields().forEach((name, field) -> visitPart(() -> visit(field, raw.getSimpleName() + "." + name)));
+        });
     }
 
     private static boolean hasState(@Nullable Class<?> type) {

@@ -58,7 +58,7 @@ class KotlinIT {
 
         assertThat(printed)
                 .containsPattern("Deposit: .*IllegalArgumentException.*Jackson cannot")
-                .containsPattern("Block: .*would lose the value of Block.blocked");
+                .containsPattern("Block: .*does not map the field demo.Block.isBlocked");
     }
 
     @Test
@@ -92,6 +92,7 @@ class KotlinIT {
                         "Batch: compared",
                         "Tested: tested",
                         "Urgent: urgent",
+                        "demo.Annotate has state",
                         "Sized: 5",
                         "Close: closed");
         return outcome.printed();
