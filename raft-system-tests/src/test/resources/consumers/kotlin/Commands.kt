@@ -71,7 +71,9 @@ fun <T : Any> protocol(codec: String, type: Class<T>): Protocol<T, String, Strin
 
 /** Prints the result or the refusal of each command, with the codec that the argument names. */
 fun main(args: Array<String>) {
-    val block = runCatching { protocol(args[0], Block::class.java).run { commands().decode(command(Block("a", true))) } }
+    val block = runCatching {
+        protocol(args[0], Block::class.java).run { commands().decode(command(Block("a", true))) }
+    }
     println("Block: ${block.getOrElse { it }}")
     val protocol = protocol(args[0], Command::class.java)
     val id = NodeId.of("n1")

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a Jackson mapper treats a Java type, given its modules and the type's annotations. Input for {@link TypeAnalysis},
- * {@link TypeRules} and {@link SchemaAnalysis}.
+ * How a Jackson mapper treats a Java type, given its modules and the type's annotations. Input for
+ * {@link TypeAnalysis}, {@link TypeRules} and {@link SchemaAnalysis}.
  */
 interface Shape {
     /** How values are read. */
