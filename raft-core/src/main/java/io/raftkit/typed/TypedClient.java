@@ -242,6 +242,7 @@ public final class TypedClient<C, Q, R> implements AutoCloseable {
     /** Like {@link #follow(Object, Consumer, Codec, Consumer, Void...)}, with separate query codecs. */
     public <P, A, E> CompletableFuture<Void> follow(
             Queries<P, A> queries, P query, Consumer<? super A> state, Codec<E> codec, Consumer<? super E> event) {
+        Descriptions.requireMappedFields(codec);
         return access.follow(
                 queries.encode(query),
                 answer -> state.accept(queries.answer(answer)),
@@ -266,6 +267,7 @@ public final class TypedClient<C, Q, R> implements AutoCloseable {
      * @param codec the codec that the state machine uses to encode events for {@code ApplyContext.publish}
      */
     public <E> CompletableFuture<Indexed<List<E>>> events(long index, Codec<E> codec) {
+        Descriptions.requireMappedFields(codec);
         return RequestFuture.map(access.events(index), published -> decode(published, codec));
     }
 

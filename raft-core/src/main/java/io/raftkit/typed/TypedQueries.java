@@ -50,7 +50,7 @@ final class TypedQueries<Q, A> {
     }
 
     private Bytes encode(A answer) {
-        return Answers.done(commands.exclusively(
-                by.codecs().answers(), () -> Answers.encode(by.codecs().answers(), answer)));
+        return Answers.done(
+                commands.exclusively(by.codecs().answers(), () -> by.codecs().encodeAnswer(answer)));
     }
 }

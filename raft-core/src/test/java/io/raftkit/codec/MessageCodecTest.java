@@ -92,7 +92,7 @@ class MessageCodecTest {
     void theSamplesHoldEveryKindOfMessage() {
         Set<Class<?>> kinds = SampleMessages.all().map(Message::getClass).collect(Collectors.toSet());
         int quietKinds = QuietMessage.class.getPermittedSubclasses().length; // they share one field
-        assertThat(kinds).hasSize(EnvelopeV1.KindCase.values().length - 2 + quietKinds);
+        assertThat(kinds).hasSize(EnvelopeV1.KindCase.values().length - 3 + quietKinds); // two fields are obsolete
     }
 
     @ParameterizedTest

@@ -73,10 +73,20 @@ class WireFormatTest {
     }
 
     @Test
+    void checksumsOfRelease0100AreDecodedSoThatTheyCanBeIgnored() throws Exception {
+        String envelope = "0a0764656661756c741210ffffffffffffffff8000000000000000";
+        for (String body : List.of("ea010d08810210ffffffffffffffff7f", "f201120881021080041a08636865636b73756d2007")) {
+            Bytes frame = Bytes.wrap(HexFormat.of().parseHex(envelope + body));
+
+            assertThat(MessageCodec.decode(frame).message()).isEqualTo(new Message.Obsolete());
+        }
+    }
+
+    @Test
     void everyKindIsThere() {
         Set<Class<?>> kinds = messages().stream().map(Message::getClass).collect(Collectors.toSet());
         int quietKinds = QuietMessage.class.getPermittedSubclasses().length; // they share one field
-        assertThat(kinds).hasSize(EnvelopeV1.KindCase.values().length - 2 + quietKinds);
+        assertThat(kinds).hasSize(EnvelopeV1.KindCase.values().length - 3 + quietKinds); // two fields are obsolete
     }
 
     private static List<Sample> samples() {

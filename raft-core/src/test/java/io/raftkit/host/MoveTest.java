@@ -360,7 +360,7 @@ class MoveTest {
 
         for (int second = 1; second <= 100 && !move.isDone(); second++) {
             hosts.write("a", "z");
-            source.limit(target, added + (gains ? 2L : 1L) * second);
+            source.limit(target, added + (gains ? 3L : 2L) * second); // a claim follows each write
             hosts.loop.pass(Duration.ofSeconds(1));
         }
 

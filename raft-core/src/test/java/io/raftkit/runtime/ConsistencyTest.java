@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.BeforeEach;
 import io.raftkit.Consistency;
 import io.raftkit.RaftNode;
 import io.raftkit.error.ReadTimeoutException;
@@ -26,6 +27,12 @@ class ConsistencyTest {
     private final VirtualCluster cluster = VirtualCluster.of("n1", "n2", "n3");
     private final NodeId followerId = NodeId.of(cluster.follower("n1", "n2", "n3"));
     private final RaftNode follower = cluster.node(followerId.value());
+
+    /** A node reads once when it starts, to learn that it has caught up. */
+    @BeforeEach
+    void letThatReadBecomeStale() {
+        cluster.pass(MOST);
+    }
 
     @AfterEach
     void close() {

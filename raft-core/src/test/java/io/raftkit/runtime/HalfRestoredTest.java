@@ -2,6 +2,9 @@ package io.raftkit.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Objects;
+import java.util.HashMap;
+import java.util.Map;
 import io.raftkit.Consistency;
 import io.raftkit.RaftNodeBuilder;
 import io.raftkit.error.StorageException;
@@ -37,6 +40,8 @@ class HalfRestoredTest {
     private final List<Snapshot> installed = new ArrayList<>();
 
     /** A text that survives a restart of the node. Can call {@code atHalf} once within a restore. */
+    private final Map<String, MemorySnapshotStore> stores = new HashMap<>();
+
     private static final class InterruptedText extends Text {
         private Runnable atHalf = () -> {};
 
@@ -52,7 +57,7 @@ class HalfRestoredTest {
 
     @BeforeEach
     void stopTheThirdNodeWhileTheOthersApplyEntries() {
-        Stream.of("n1", "n2").forEach(id -> cluster.start(id, HalfRestoredTest::configured));
+        Stream.of("n1", "n2").forEach(id -> cluster.start(id, node -> configured(node).snapshots(stores.computeIfAbsent(id, _ -> new MemorySnapshotStore()))));
         startThird(new MemorySnapshotStore());
         cluster.awaitLeaderOtherThan("n3");
         cluster.stop("n3");
@@ -168,9 +173,9 @@ class HalfRestoredTest {
         assertThat(installed).containsExactly(next);
     }
 
-    private static void write(Snapshot snapshot, SnapshotStore target) {
+    private void write(Snapshot snapshot, SnapshotStore target) {
         try (SnapshotStore.Writer writer = target.begin(snapshot.metadata())) {
-            Bytes.utf8("x".repeat(SIZE) + "y").writeTo(writer.output());
+            Objects.requireNonNull(stores.get(cluster.follower("n1", "n2"))).open(snapshot).transferTo(writer.output());
             assertThat(writer.commit()).isEqualTo(snapshot);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

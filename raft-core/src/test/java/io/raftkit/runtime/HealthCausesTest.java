@@ -4,6 +4,7 @@ import static io.raftkit.fixtures.VirtualCluster.ELECTION_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.SplittableRandom;
 import io.raftkit.RaftNode;
 import io.raftkit.RaftNodeBuilder;
 import io.raftkit.consensus.Message;
@@ -178,7 +179,7 @@ class HealthCausesTest {
             }
             return false;
         });
-        cluster.start("n3", node -> node.members("n1=a", "n2=b", "n3=c").transport(recording));
+        cluster.start("n3", node -> node.members("n1=a", "n2=b", "n3=c").transport(recording).random(new SplittableRandom(cluster.loop.nanoTime())));
         cluster.pass(NOTICED_WITHIN);
         return probes;
     }

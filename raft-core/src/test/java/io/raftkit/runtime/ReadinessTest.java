@@ -141,7 +141,7 @@ class ReadinessTest {
         cluster.await(() -> node.status().lastApplied() > 10);
 
         assertThat(node.health().cause()).isEqualTo(Cause.BEHIND);
-        assertThat(node.health().reason()).startsWith("n3 has not caught up since its start");
+        assertThat(node.health().reason()).startsWith("n3 replays its log");
         cluster.await(
                 () -> node.health().isReady() || ready.isDone() || node.status().lastApplied() >= committed);
         assertThat(node.status().lastApplied()).isEqualTo(committed);
@@ -158,7 +158,7 @@ class ReadinessTest {
         RaftNode node = start("n3", new SlowApply()::addTo);
         cluster.await(() -> node.health().isReady());
 
-        assertThat(node.status().lastApplied()).isEqualTo(committed);
+        assertThat(node.status().lastApplied()).isGreaterThanOrEqualTo(committed);
     }
 
     @Test

@@ -214,9 +214,9 @@ class ChangedLogicTest extends DepositVersions {
     void sameVersionReplaysAndDeletesTheCheckpoint() {
         beginAlone();
 
-        roll(TWICE, 1);
+        roll(ONCE, 1);
 
-        assertAllHave(20);
+        assertAllHave(10);
         assertThat(store("n1").openCheckpoint()).isEmpty();
         assertThat(store("n1").latest()).isEmpty();
     }
@@ -344,15 +344,15 @@ class ChangedLogicTest extends DepositVersions {
         changed[Math.floorMod(position, changed.length)]++;
         store("n1").saveCheckpoint(target -> target.write(changed));
 
-        startAll(TWICE, 2);
+        RaftNode node = start("n1", TWICE, 2);
 
-        assertAllHave(20);
+        assertStopped(node, "acceptResultsBefore");
         assertThat(store("n1").openCheckpoint()).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void restoreThatFailsHalfwayIsUndoneAndCorrectedCodeReplaysAgain(boolean hasSnapshot) {
+    void checkpointThatFailsToRestoreServesNoWrongReplayAndStaysForCorrectedCode(boolean hasSnapshot) {
         beginAlone();
         if (hasSnapshot) {
             cluster.get(cluster.node("n1").snapshot());
@@ -367,11 +367,10 @@ class ChangedLogicTest extends DepositVersions {
                 }
             }
         };
-        roll(TWICE, 2);
-        assertAllHave(hasSnapshot ? 20 : 30);
+        assertStopped(restart("n1", TWICE, 2), "acceptResultsBefore");
 
         wrapper = machine -> machine;
-        repairWith(ONCE, 2);
+        roll(TWICE, 2);
         assertAllHave(15);
     }
 

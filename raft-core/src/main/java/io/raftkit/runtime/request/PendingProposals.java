@@ -241,9 +241,11 @@ public final class PendingProposals {
         }
     }
 
-    /** Proposes a session request that this node makes itself, not on behalf of a client. */
+    /** Proposes a session request that this node makes itself, not on behalf of a client. It waits behind no commands. */
     public CompletableFuture<Applied> submit(SessionRequest request) {
-        return apply(request.encode(), true, Proposal.UNCHECKED);
+        ResultWithIndex answer = new ResultWithIndex(isOwnThread);
+        inbox.offer(open(request.encode(), true, Proposal.UNCHECKED, answer));
+        return answer;
     }
 
     /** Proposes a command of a client, which is also told the index. */

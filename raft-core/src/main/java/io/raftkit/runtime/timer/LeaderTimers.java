@@ -13,12 +13,14 @@ import io.raftkit.runtime.node.PreStartServices;
 import io.raftkit.runtime.request.ClientRequests;
 import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.runtime.state.ConditionTracker;
+import io.raftkit.shapes.Objections;
 import io.raftkit.spi.EventLoop;
 import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -47,6 +49,7 @@ public final class LeaderTimers {
     private final Lifecycle lifecycle;
     private final EventReporter reporter;
     private final ConditionTracker condition;
+    private final Objections objections;
 
     /** One lane per state machine. Lanes take turns, so that a stuck or busy lane delays no other. */
     private final List<TimerLane> lanes = new ArrayList<>();
@@ -79,6 +82,7 @@ public final class LeaderTimers {
         this.loops = loops;
         this.lifecycle = early.lifecycle();
         this.reporter = early.reporter();
+        this.objections = application.objections();
         application.stack().timers().forEach((name, source) -> {
             String subject = (settings + ": the timers of the state machine " + name).strip();
             lanes.add(new TimerLane(subject, source, early.risks()));
@@ -131,7 +135,7 @@ public final class LeaderTimers {
             isInFlight = false; // do not wait for an earlier term's proposal, which may stay undecided
             reporter.leaderReady(term);
         }
-        if (hasHadTimers || hasTimer()) {
+        if (hasHadTimers || objections.collect(this::hasTimer)) {
             hasHadTimers = true;
             // The delay lets one check cover many batches.
             checkAt(loops.apply().nanoTime() + TimerLane.PAUSE_NANOS);
@@ -175,7 +179,9 @@ public final class LeaderTimers {
             return;
         }
         for (TimerLane lane : lanes) {
-            TimedCommand<Bytes> timer = lane.next(timeOfLog, readAt);
+            TimedCommand<Bytes> timer = objections
+                    .collect(() -> Optional.ofNullable(lane.next(timeOfLog, readAt)))
+                    .orElse(null);
             if (timer != null && timer.dueAt() > timeOfLog) {
                 checkAt(readAt + waitNanos(timer.dueAt() - timeOfLog));
             } else if (readAt < lane.retryAt()) {
@@ -210,7 +216,7 @@ public final class LeaderTimers {
 
     private CompletableFuture<Bytes> send(Bytes command) {
         try {
-            return requests.proposeOfTimer(command);
+            return objections.collect(() -> requests.proposeOfTimer(command));
         } catch (Throwable e) { // the command is too long, or has failed the state machine's check
             return CompletableFuture.failedFuture(e);
         }

@@ -147,7 +147,7 @@ class QuietGroupsTest {
             assertThat(write).isCompleted();
             assertThat(cluster.nodes(ALL).filter(node -> !node.gauges().isQuiet()))
                     .hasSize(3);
-            cluster.pass(500);
+            cluster.pass(500 + 500); // the claim wakes it once more
             assertThat(cluster.nodes(ALL)).allMatch(node -> node.gauges().isQuiet());
 
             cluster.pass(5_000);
@@ -365,7 +365,7 @@ class QuietGroupsTest {
         NodeGauges gauges = hosts.node(leader, "g0").gauges();
         assertThat(gauges.isQuiet()).isTrue();
         NodeGauges.Follower lost = gauges.followers().get(0);
-        assertThat(lost.missingEntries()).isEqualTo(1);
+        assertThat(lost.missingEntries()).as("the write and its claim").isEqualTo(2);
         assertThat(lost.silence().toMillis()).isBetween(7_550L, 7_700L);
         assertThat(lost.behind().toMillis()).isBetween(7_400L, 7_700L);
         assertThat(gauges.followers().get(1).silence().toMillis()).isLessThanOrEqualTo(100);

@@ -166,7 +166,7 @@ class SessionTableTest {
     @Test
     void requestsThatNoClientSendsAreRefused() {
         assertThatThrownBy(() -> SessionRequest.decode(Bytes.EMPTY)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> SessionRequest.decode(Bytes.wrap(new byte[] {9})))
+        assertThatThrownBy(() -> SessionRequest.decode(Bytes.wrap(new byte[] {10})))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> SessionResponse.decode(Bytes.wrap(new byte[] {9})))
                 .isInstanceOf(IllegalArgumentException.class);

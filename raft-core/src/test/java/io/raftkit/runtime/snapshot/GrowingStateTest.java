@@ -32,6 +32,7 @@ class GrowingStateTest {
             .snapshotEntries(FLOOR)
             .snapshotGrowth(4)
             .trailingEntries(0)
+            .compareReplicas(false) // so that all entries have one size
             .build();
 
     private final VirtualCluster cluster = new VirtualCluster();

@@ -3,6 +3,7 @@ package io.raftkit.runtime.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.concurrent.atomic.AtomicLong;
 import io.raftkit.RaftNode;
 import io.raftkit.error.StorageException;
 import io.raftkit.fixtures.Echo;
@@ -42,6 +43,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** When nodes take snapshots, in virtual time. */
 class SnapshotTakingTest {
+    /** What precedes the state in a snapshot, without sessions, versions and verdicts. */
+    private static final int TABLE_BYTES = 117;
+
     private static final int EVERY = 20;
     private static final SnapshotPolicy NEVER = since -> false;
 
@@ -128,7 +132,7 @@ class SnapshotTakingTest {
         long applied = node.status().lastApplied();
         Snapshot first = cluster.get(node.snapshot());
         assertThat(first.index()).isEqualTo(applied);
-        assertThat(first.sizeBytes()).isEqualTo(3);
+        assertThat(first.sizeBytes()).isEqualTo(TABLE_BYTES + 3);
         cluster.pass(VirtualCluster.HEARTBEAT);
         assertThat(node.status().firstIndex()).isEqualTo(applied + 1);
 
@@ -159,13 +163,14 @@ class SnapshotTakingTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void requestDuringAnotherSnapshotContainsWhatWasAppliedBeforeIt(boolean firstFails) {
+        AtomicLong laterIndex = new AtomicLong();
         AtomicReference<CompletableFuture<Snapshot>> second = new AtomicReference<>();
         SnapshotStore store = new FullStore() {
             @Override
             public Writer begin(SnapshotMetadata metadata) throws IOException {
                 if (second.get() == null) {
                     RaftNode node = cluster.node("n1");
-                    cluster.get(node.propose(Bytes.utf8("later")));
+                    laterIndex.set(cluster.get(node.apply(Bytes.utf8("later"))).index());
                     second.set(node.snapshot());
                     cluster.pass(VirtualCluster.HEARTBEAT);
                     assertThat(second.get()).isNotDone();
@@ -189,7 +194,7 @@ class SnapshotTakingTest {
                 .isCompleted();
         assertThat(later.join().index())
                 .as("last entry in the snapshot of the second request")
-                .isEqualTo(cluster.node("n1").status().lastApplied());
+                .isEqualTo(laterIndex.get());
     }
 
     /** After each piece, the writer may pause to limit the rate. */
@@ -240,7 +245,7 @@ class SnapshotTakingTest {
                 builder -> builder.members("n1=memory:n1").snapshots(store).stateMachine(zeros));
         cluster.await(() -> cluster.node("n1").status().isLeader());
         propose(1);
-        assertThat(cluster.get(cluster.node("n1").snapshot()).sizeBytes()).isEqualTo(length);
+        assertThat(cluster.get(cluster.node("n1").snapshot()).sizeBytes()).isEqualTo(TABLE_BYTES + length);
         assertThat(pieces).hasValueLessThan(10);
     }
 

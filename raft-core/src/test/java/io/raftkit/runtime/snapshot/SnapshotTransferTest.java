@@ -32,6 +32,10 @@ class SnapshotTransferTest {
     /** At the configured rate, a transfer takes ten seconds. */
     private static final int SIZE = 10 * 1000;
 
+    /** What precedes the state in a snapshot. */
+    private static final int TABLE_BYTES = 117;
+
+
     private final VirtualCluster cluster = new VirtualCluster();
     private final Map<String, Long> sent = new TreeMap<>();
     private final List<SnapshotProgress> received = new ArrayList<>();
@@ -44,7 +48,7 @@ class SnapshotTransferTest {
         start("n3");
         cluster.awaitLeaderOtherThan("n3");
         cluster.stop("n3");
-        propose("x".repeat(SIZE - TRAILING), 1);
+        propose("x".repeat(SIZE - TRAILING - TABLE_BYTES), 1);
         propose("y", TRAILING);
     }
 
