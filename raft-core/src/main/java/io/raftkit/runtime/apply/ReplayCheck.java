@@ -154,7 +154,7 @@ final class ReplayCheck {
             }
         }
         if (isRecovering && isChecked() && last.index() == checkpoint.index()) {
-            evidence.compareCheckpoint(() -> afterCheckpoint(last));
+            evidence.compareLastRound(() -> evidence.compareCheckpoint(() -> afterCheckpoint(last)));
         } else {
             passed(last, isWeighed);
         }

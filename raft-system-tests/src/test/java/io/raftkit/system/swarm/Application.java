@@ -56,6 +56,9 @@ final class Application {
     /** Whether a wrongly applied command shows only in its own result, and not in all later ones. */
     boolean showsErrorOnce;
 
+    /** Whether a wrongly applied command shows in no result at all. */
+    boolean hidesErrors;
+
     /** The virtual time until which commits of states find no space. */
     long stateDiskFullUntil;
 

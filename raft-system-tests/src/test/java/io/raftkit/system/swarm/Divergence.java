@@ -4,6 +4,8 @@ import io.raftkit.GroupBuilder;
 import io.raftkit.RaftNodeBuilder;
 import io.raftkit.model.Risk;
 import io.raftkit.testkit.simulation.observation.FaultKind;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /** One replica applies one command wrongly. The members must notice that, and end with equal states. */
 final class Divergence extends Feature {
@@ -74,12 +76,26 @@ final class Divergence extends Feature {
         }
     }
 
+    /** Whether the members compare their states as a routine. That pauses once they have declared different schemas. */
+    static boolean isHashed(Swarm swarm) {
+        Application application = swarm.application;
+        return application.isDeclared
+                && !application.isOnDisk
+                && Stream.of(application.first, application.second, application.third)
+                                .limit(application.latest)
+                                .map(Release::initial)
+                                .distinct()
+                                .count()
+                        == 1;
+    }
+
     static boolean statesDiffer(Swarm swarm, Group group) {
         return swarm.members(group).stream().map(Replica::isCorrect).distinct().count() > 1;
     }
 
     /** Requires an alarm for each difference that ADR 0031 promises to find. The operator repairs the others too. */
     static void requireEqualStates(Swarm swarm) {
+        swarm.operator.raiseFeatureLevel();
         for (Group group : swarm.world().groups()) {
             for (int runs = 0; statesDiffer(swarm, group); runs++) {
                 if (runs == MAX_RUNS) {
@@ -87,12 +103,13 @@ final class Divergence extends Feature {
                             IS_NOTICED,
                             "the states differ, but all members are healthy" + swarm.operator.describe(group));
                 }
-                if (swarm.exempts(Exemption.UNSEEN_DIFFERENCE, !showsInComparedResults(swarm, group))) {
+                if (swarm.exempts(
+                        Exemption.UNSEEN_DIFFERENCE, !isHashed(swarm) && !showsInComparedResults(swarm, group))) {
                     swarm.operator.differences.compareData(group);
                     swarm.operator.makeHealthy();
                 } else {
                     boolean isDelayed = swarm.exempts(Exemption.DELAYED_ALARM, swarm.has(FeatureKind.VARYING_RESULTS));
-                    letMembersCompare(swarm, group, isDelayed ? 16 << runs : 8);
+                    letMembersCompare(swarm, group, isDelayed || isHashed(swarm) ? 16 << runs : 8);
                 }
             }
             if (swarm.members(group).stream().noneMatch(Replica::isCorrect)) {
@@ -112,6 +129,15 @@ final class Divergence extends Feature {
         }
     }
 
+    /** The members begin their checksums anew at that entry. */
+    private static long lastChangeOfLevels(Group group) {
+        return group.configurations().entrySet().stream()
+                .filter(each -> each.getValue().levels().equals(group.levels()))
+                .mapToLong(Map.Entry::getKey)
+                .findFirst()
+                .orElse(0);
+    }
+
     /** Whether the leader and a follower have, or will get, different results in a run that both have applied whole. */
     private static boolean showsInComparedResults(Swarm swarm, Group group) {
         Replica leader = swarm.replica(group, group.leader().orElseThrow().id());
@@ -119,7 +145,7 @@ final class Divergence extends Feature {
                 || swarm.members(group).stream().anyMatch(follower -> {
                     long index = Math.max(leader.lastWrongResult, follower.lastWrongResult);
                     return leader.isCorrect() != follower.isCorrect()
-                            && index > 0
+                            && index > lastChangeOfLevels(group)
                             && leader.hasWholeRunOf(index)
                             && follower.hasWholeRunOf(index);
                 });

@@ -26,15 +26,15 @@ public enum Exemption {
     DELAYED_ALARM(
             "results vary, so the members compare rarely, and no prompt alarm is required",
             "operations/OPERATIONS.md#what-a-server-does-until-the-repair"),
+    UNPROVEN_VARIATION(
+            "results vary, no equal states have proven that harmless, and no checkpoint or peer can replace a replay",
+            "reference/LIMITATIONS.md#bugs-in-a-state-machine"),
     DISCARDED_STATE(
             "after corruption, a member falls back to a state that a rebuild had discarded, and reports it",
             "operations/OPERATIONS.md#what-a-server-does-until-the-repair"),
     NO_INTACT_COPY(
             "only a backup helps: it is restored on new servers, and the run continues with the files repaired",
             "operations/STORAGE.md#damaged-snapshots-and-states"),
-    UNNUMBERED_RELEASE(
-            "a release changes the logic without a new version number, and replays old commands",
-            "guides/VERSIONS.md#what-raftkit-cannot-detect"),
     REPLAY_WITHOUT_CHECKPOINT(
             "a release without its guard replays old commands, on a member with an alarm or no snapshots",
             "guides/VERSIONS.md#checkpoints"),

@@ -29,6 +29,8 @@ public enum FeatureKind {
     CORRUPT_SNAPSHOTS(CorruptSnapshots::new, 3),
     CORRUPT_STATES(CorruptStates::new, 2, STATE_ON_DISK),
     DIVERGENCE(Divergence::new, 4),
+    HIDDEN_DIFFERENCES(HiddenDifferences::new, 2, SCHEMAS),
+    CHANGED_BUILDS(ChangedBuilds::new, 3),
     REJOINING(Rejoins::new, 4),
     SPARES(SpareSwaps::new, 4),
     HUNG_DISKS(HungDisks::new, 5),

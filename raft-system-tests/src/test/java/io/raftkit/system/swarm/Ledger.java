@@ -20,6 +20,9 @@ final class Ledger {
     /** The query with which an operator checks the data against outside records. It answers true or false. */
     static final String AUDIT = "audit";
 
+    /** The event of a command to which a changed build has given another effect. */
+    static final String CHANGED = "changed";
+
     private static final String TIMER = "timer";
 
     final Application application;
@@ -65,7 +68,11 @@ final class Ledger {
             swarm.coverage.add(FeatureKind.TIMERS);
         }
         boolean lacksGuard = context.applicationVersion() < oldestCorrectVersion;
-        isLastWrong = replica().failsNextCommand || lacksGuard;
+        boolean isChanged = context.index() <= replica().changedUpTo;
+        if (isChanged && !application.hidesErrors) {
+            context.publish(Bytes.utf8(CHANGED));
+        }
+        isLastWrong = replica().failsNextCommand || lacksGuard || isChanged;
         long error = isLastWrong ? 1 : before.error();
         if (lacksGuard) {
             swarm.historyOf(replica().group).appliedWithoutGuard(replica(), context.index());
@@ -73,7 +80,9 @@ final class Ledger {
         if (!hasApplied) {
             hasApplied = true;
             replica().forgetResults();
+            replica().lacksGuard = false;
         }
+        replica().lacksGuard |= lacksGuard;
         replica().applied(context.index(), isLastWrong);
         replica().failsNextCommand = false;
         Books after = new Books(hash, error, dueAt, command.text());
@@ -91,6 +100,9 @@ final class Ledger {
     /** Lets the simulation know a state that was read from a snapshot or a file, and returns it. */
     Books restored(Books books) {
         replica().forgetResults();
+        if (books.error() == 0) { // a replay that was replaced has rewritten nothing
+            swarm.historyOf(replica().group).withoutGuard.remove(replica());
+        }
         return became(books, replica().opened);
     }
 
@@ -103,11 +115,12 @@ final class Ledger {
     }
 
     String result(Books books) {
-        long shown = application.showsErrorOnce && !isLastWrong ? 0 : books.error();
-        return answer("", books) + Application.END_OF_COMMON_PART + shown + wording;
+        long shown = application.hidesErrors || (application.showsErrorOnce && !isLastWrong) ? 0 : books.error();
+        return Long.toHexString(books.hash()) + Application.END_OF_COMMON_PART + shown + wording;
     }
 
     String answer(String query, Books books) {
+        replica().shows(books, "answers from");
         return query.equals(AUDIT) ? String.valueOf(books.error() == 0) : Long.toHexString(books.hash());
     }
 

@@ -105,6 +105,7 @@ final class LedgerOnDisk<C extends Release.Command> extends PlainLedger<C>
     public Commit commit(Bytes next) {
         uncommitted = 0;
         Books committed = books;
+        ledger.replica().shows(committed, "commits");
         boolean followsRestore = isRestored;
         return () -> {
             ledger.beforeCommit();

@@ -54,6 +54,7 @@ final class Operator {
     final VersionRepair versions;
     final DivergenceRepair differences;
     final DamageRepair damage;
+    final ReplayRepair replays;
     private final Swarm swarm;
 
     /** For each replica, the number of rounds for which it has had each of its present causes and risks. */
@@ -76,6 +77,7 @@ final class Operator {
         this.versions = new VersionRepair(swarm);
         this.differences = new DivergenceRepair(swarm);
         this.damage = new DamageRepair(swarm);
+        this.replays = new ReplayRepair(swarm);
         this.acts = swarm.newRandom().nextBoolean();
     }
 
@@ -167,6 +169,25 @@ final class Operator {
         startsMachines = false;
         acts = false;
         return isHealthy;
+    }
+
+    /** Ends the rollout of RaftKit itself, because the members compare nothing at lower feature levels. */
+    void raiseFeatureLevel() {
+        for (Group group : swarm.world().groups()) {
+            if (group.levels().features() < Levels.EVIDENCE) {
+                for (Replica replica : swarm.replicas(group)) {
+                    swarm.restart(replica.machine);
+                    makeHealthy();
+                }
+                acts = true;
+                swarm.await(
+                        group,
+                        NO_DEAD_END,
+                        "the feature level does not rise",
+                        () -> group.levels().features() >= Levels.EVIDENCE);
+                makeHealthy();
+            }
+        }
     }
 
     /** Follows the advice until the latest release is active in a group, and confirms that release if it is held. */
@@ -460,6 +481,8 @@ final class Operator {
             if (replica.group.levels().application() < swarm.application.latest) {
                 versions.install(replica.id(), swarm.application.latest - 1);
             }
+        } else if (ReplayRepair.isAskedFor(failure)) {
+            replays.follow(replica, failure);
         } else {
             damage.followStop(replica, advice);
         }

@@ -2,19 +2,15 @@ package io.raftkit.system.swarm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkit.consensus.Message;
-import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.testkit.simulation.cluster.ClusterSettings;
 import io.raftkit.testkit.simulation.cluster.FaultSchedule;
 import io.raftkit.testkit.simulation.cluster.SimulatedCluster;
 import io.raftkit.testkit.simulation.cluster.SystemUnderTest;
-import io.raftkit.testkit.simulation.environment.SimulatedNetwork;
 import io.raftkit.testkit.simulation.observation.NodeView;
 import io.raftkit.testkit.simulation.observation.Observer;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -66,36 +62,5 @@ class PromisedAlarmTest {
         PromisedAlarm.check(swarm, group, true);
 
         assertThat(swarm.members(group)).hasSize(3).allMatch(Replica::isCorrect);
-    }
-
-    @ParameterizedTest
-    @ValueSource(longs = {2, 4, 8})
-    void theProofMayNeedASecondSurvey(long seed) {
-        Swarm swarm = start(seed, FeatureKind.SCHEMAS);
-        Group group = swarm.standalone();
-        SimulatedNetwork network = swarm.standalone().cluster.network();
-        AtomicBoolean isHashLost = new AtomicBoolean();
-        group.observers().add(new Observer() {
-            @Override
-            public void sent(NodeView node, NodeId to, Message message) {
-                if (asksForHash(message)
-                        && !group.node(to).equals(group.leader())
-                        && isHashLost.compareAndSet(false, true)) {
-                    network.cut(to, node.id());
-                    swarm.later(3 * swarm.timeout(), network::restoreLinks);
-                }
-            }
-        });
-
-        PromisedAlarm.check(swarm, group, true);
-
-        assertThat(isHashLost).isTrue();
-    }
-
-    private static boolean asksForHash(Message message) {
-        return message instanceof Message.ChecksumsResponse report
-                && report.firstIndex() == 3
-                && report.lastIndex() == 0
-                && report.checksums().longAt(0) > 0;
     }
 }

@@ -38,6 +38,15 @@ final class Replica {
     /** Whether it will apply its next command wrongly. */
     boolean failsNextCommand;
 
+    /** Whether its last process has applied a command with other logic than that of the command's version. */
+    boolean lacksGuard;
+
+    /** The last command to which its build gives another effect; 0 for none. */
+    long changedUpTo;
+
+    /** Whether a wrong state can only come from a replay that the log contradicts, and so must never show. */
+    boolean mustHideWrongState;
+
     /** Why its node has last stopped or refused to start; null once the operator has acted on that. */
     @Nullable
     Throwable failure;
@@ -116,6 +125,14 @@ final class Replica {
         } else if (wrongBy == null) {
             wrongBy = origin;
         }
+    }
+
+    /** Called when the state is used for something that outlasts a replay. */
+    void shows(Books shown, String how) {
+        group.expect(
+                !mustHideWrongState || shown.error() == 0,
+                ChangedBuilds.NEVER_SHOWS,
+                () -> this + " " + how + " the state of a replay that contradicts the log");
     }
 
     void applied(long index, boolean isWrong) {

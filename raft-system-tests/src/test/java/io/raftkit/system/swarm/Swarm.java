@@ -218,12 +218,14 @@ public final class Swarm implements Extension {
     @Override
     public void configure(NodeId node, RaftNodeBuilder builder) {
         builder.applicationVersion(application.declaredOn(node)).holdVersion(application.repairBuilds.contains(node));
+        builder.acceptResultsBefore(operator.replays.acceptedBefore);
         features.values().forEach(feature -> feature.configure(builder));
     }
 
     @Override
     public void configure(NodeId host, GroupBuilder builder) {
         builder.applicationVersion(application.declaredOn(host)).holdVersion(application.repairBuilds.contains(host));
+        builder.acceptResultsBefore(operator.replays.acceptedBefore);
         features.values().forEach(feature -> feature.configure(builder));
     }
 
@@ -257,7 +259,8 @@ public final class Swarm implements Extension {
     @Override
     public boolean handles(GroupId group, NodeId node, Throwable failure) {
         Replica replica = replica(group, node);
-        if (features.values().stream().noneMatch(feature -> feature.explains(replica, failure))) {
+        if (!operator.replays.explains(replica, failure)
+                && features.values().stream().noneMatch(feature -> feature.explains(replica, failure))) {
             return false;
         }
         world().note(replica + " has stopped: " + failure.getMessage());
@@ -286,6 +289,11 @@ public final class Swarm implements Extension {
 
     boolean has(FeatureKind kind) {
         return features.containsKey(kind);
+    }
+
+    /** Whether a clean stop saves the state. */
+    boolean savesState() {
+        return application.isOnDisk || world().config().snapshotEntries() < Long.MAX_VALUE;
     }
 
     SplittableRandom newRandom() {

@@ -40,9 +40,10 @@ final class ThirdRelease extends Feature {
 
     @Override
     void check() {
+        swarm.operator.raiseFeatureLevel();
         Group group = swarm.world().groups().get(0);
         // An only member has no peer that could give it a state, so VERSIONS.md requires that it has saved its own.
-        boolean canSkipCommands = savesState()
+        boolean canSkipCommands = swarm.savesState()
                 || swarm.world().groups().stream()
                         .allMatch(each -> each.members().size() > 1);
         boolean mayRemove = canSkipCommands
@@ -65,7 +66,7 @@ final class ThirdRelease extends Feature {
         // No peer then has a state to give, so VERSIONS.md requires a saved state to remove a command.
         boolean isAtOnce = logic == Logic.DELETES_OLD_GUARD
                 && random.nextBoolean()
-                && (savesState() || application.third.equals(application.second));
+                && (swarm.savesState() || application.third.equals(application.second));
         (isAtOnce ? swarm.world().machines().all() : List.of(first.machine)).forEach(machine -> deploy(machine, 3));
         if (hasTraffic) {
             swarm.commit(group, 2);
@@ -191,18 +192,13 @@ final class ThirdRelease extends Feature {
                 .filter(oldest -> oldest.getValue() <= lastOldEntry.applyAsLong(oldest.getKey()))
                 .findFirst();
         if (rewritten.isPresent()
-                && !swarm.exempts(Exemption.UNNUMBERED_RELEASE, logic == Logic.UNNUMBERED)
-                && !swarm.exempts(Exemption.REPLAY_WITHOUT_CHECKPOINT, !savesState() || hasStoppedWithAlarm)) {
+                && !swarm.exempts(Exemption.REPLAY_WITHOUT_CHECKPOINT, !swarm.savesState() || hasStoppedWithAlarm)) {
             throw group.failure(
                     KEEPS_HISTORY,
                     rewritten.get().getKey() + " has applied the old entry "
                             + rewritten.get().getValue() + " with new logic" + swarm.operator.describe(group));
         }
         swarm.coverage.add(FeatureKind.THIRD_RELEASE);
-    }
-
-    private boolean savesState() {
-        return application.isOnDisk || swarm.world().config().snapshotEntries() < Long.MAX_VALUE;
     }
 
     private boolean isCorrect(Group group) {

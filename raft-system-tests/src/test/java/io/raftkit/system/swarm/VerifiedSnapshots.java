@@ -55,6 +55,7 @@ public class VerifiedSnapshots implements SnapshotStore, CheckpointStore, Verifi
         if (replica.machine.faults().isFull()) {
             throw new NoSpaceException("no space for the checkpoint");
         }
+        replica.shows(replica.books, "saves a checkpoint of");
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         content.writeTo(bytes);
         replica.checkpoint = Bytes.wrap(bytes.toByteArray());
@@ -107,6 +108,7 @@ public class VerifiedSnapshots implements SnapshotStore, CheckpointStore, Verifi
 
     @Override
     public Writer begin(SnapshotMetadata metadata) throws IOException {
+        replica.shows(replica.books, "takes a snapshot of");
         Writer writer = store.begin(metadata);
         return new Writer() {
             @Override
