@@ -13,6 +13,9 @@ final class LocalLevels {
      */
     private static final byte DECLARE = 8;
 
+    /** The first byte of {@code SessionRequest.Compare}, a statement in the comparison of replicas. */
+    private static final byte COMPARE = 9;
+
     private final Levels supported;
 
     /** The supported {@link Levels}, with application version 0 while the version is withheld. */
@@ -60,9 +63,10 @@ final class LocalLevels {
         awaited = members;
     }
 
-    static boolean isDeclaration(Proposal proposal) {
+    /** Whether a proposal is a server's declaration, or its statement in the comparison of replicas. */
+    static boolean isOfMember(Proposal proposal) {
         return proposal.isOfSession()
                 && !proposal.command().isEmpty()
-                && proposal.command().at(0) == DECLARE;
+                && (proposal.command().at(0) == DECLARE || proposal.command().at(0) == COMPARE);
     }
 }

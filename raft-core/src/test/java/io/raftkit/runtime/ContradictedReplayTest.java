@@ -11,6 +11,7 @@ import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.Published;
+import io.raftkit.model.RaftConfig;
 import io.raftkit.model.Risk;
 import io.raftkit.spi.CheckpointStore;
 import io.raftkit.spi.LogStore;
@@ -61,6 +62,7 @@ class ContradictedReplayTest {
     private final boolean isDeclared;
     private List<String> ids = THREE;
     private int version;
+    private boolean forwards = true;
     private Instant acceptedBefore = Instant.MIN;
 
     ContradictedReplayTest(boolean isDeclared) {
@@ -133,6 +135,7 @@ class ContradictedReplayTest {
                         .log(durable(logs.computeIfAbsent(id, _ -> new MemoryLogStore()), LogStore.class))
                         .snapshots(durable(store(id), SnapshotStore.class, CheckpointStore.class))
                         .applicationVersion(version)
+                        .config(RaftConfig.builder().forwardProposals(forwards).build())
                         .acceptResultsBefore(acceptedBefore)
                         .stateMachine(shop));
     }
@@ -407,6 +410,29 @@ class ContradictedReplayTest {
         } else {
             assertAllServe(500);
         }
+    }
+
+    @Test
+    void followersDisputeAClaimAlthoughTheyForwardNoCommands() {
+        forwards = false;
+        begin(THREE, id -> id.equals("n3") ? DEARER : OLD);
+
+        pass(10);
+
+        assertThat(cluster.node("n3").isOutvoted()).isTrue();
+    }
+
+    @Test
+    void aCorruptCheckpointStillContradictsByItsChecksum() throws IOException {
+        begin(ONE, _ -> OLD);
+        cluster.stop("n1");
+        byte[] saved = store("n1").openCheckpoint().orElseThrow().readAllBytes();
+        saved[saved.length - 1] ^= 1;
+        store("n1").saveCheckpoint(target -> target.write(saved));
+
+        startAll(DEARER);
+
+        assertAllStop();
     }
 
     @Test

@@ -252,11 +252,11 @@ final class ReplayEvidence {
         }
         long index = checksums.lastApplied();
         hasher.compareWhilePaused(checkpoint, isEqual -> {
-            isEqual.ifPresent(yes -> {
+            if (isEqual.isPresent() || haveResultsChanged) {
                 forgetStates();
-                otherStateAt = yes ? 0 : index;
-                isHarmless = yes && haveResultsChanged;
-            });
+                otherStateAt = isEqual.orElse(false) ? 0 : index;
+                isHarmless = otherStateAt == 0 && haveResultsChanged;
+            }
             next.run();
         });
     }

@@ -14,10 +14,10 @@ import io.raftkit.runtime.state.ConditionTracker;
 import io.raftkit.runtime.version.LocalSchemas;
 import io.raftkit.shapes.DescribedState;
 import io.raftkit.shapes.SnapshotScope;
-import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.EventLoops;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.Capture;
+import io.raftkit.spi.StateMachineLayer;
 import io.raftkit.spi.StateRows;
 import jakarta.inject.Inject;
 import java.io.IOException;
@@ -105,16 +105,12 @@ public final class StateHasher {
         resumeApplying = resume;
     }
 
-    /** False for a state on disk without rows: its capture depends on the layout of its files. */
+    /** False for a state on disk of which a part has no rows: its capture depends on the layout of its files. */
     public boolean isSupported() {
         return !application.isOnDisk()
-                || application.listingRows().size() >= partsOnDisk().size();
-    }
-
-    private List<StateMachine> partsOnDisk() {
-        return application.parts().stream()
-                .filter(DurableStateMachine.class::isInstance)
-                .toList();
+                || application.stack().layers(StateMachineLayer.class).stream()
+                        .allMatch(layer -> layer instanceof StateRows
+                                || !layer.wrappedStateMachines().isEmpty());
     }
 
     /** Whether the state is on the heap, and some of it is declared. */
@@ -306,11 +302,9 @@ public final class StateHasher {
             rows.add(machine.freezeRows().orElseThrow(() -> new IOException("it does not implement freezeRows")));
             open.add(rows.getLast());
         }
-        for (StateMachine part : application.parts()) {
-            if (!(part instanceof DurableStateMachine)) {
-                captures.add(part.capture());
-                open.add(captures.getLast());
-            }
+        for (StateMachine part : application.isOnDisk() ? List.<StateMachine>of() : application.parts()) {
+            captures.add(part.capture());
+            open.add(captures.getLast());
         }
         List<DescribedState.Value> declared = captureDeclared();
         return () -> write(captures, declared, rows);

@@ -53,6 +53,9 @@ final class Application {
     boolean isDeclared;
     boolean isOnDisk;
 
+    /** Whether the state on disk can be hashed in a dispute. */
+    boolean hasRows;
+
     /** Whether a wrongly applied command shows only in its own result, and not in all later ones. */
     boolean showsErrorOnce;
 

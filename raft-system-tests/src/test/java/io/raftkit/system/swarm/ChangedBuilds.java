@@ -18,7 +18,6 @@ final class ChangedBuilds extends Feature {
     static final String NEVER_SHOWS = "Contradicted Replays Never Show";
 
     private static final int HEARTBEATS_UNTIL_CLAIMED = 20;
-    private static final int HEARTBEATS_UNTIL_HASHED = 120;
 
     private final boolean kills = random.nextBoolean();
     private final boolean isAtOnce = random.nextBoolean();
@@ -42,9 +41,8 @@ final class ChangedBuilds extends Feature {
         long last = group.commitIndex();
         swarm.operator.makeHealthy();
         if (kills || application.hidesErrors || !swarm.savesState()) {
-            int heartbeats = application.hidesErrors ? HEARTBEATS_UNTIL_HASHED : HEARTBEATS_UNTIL_CLAIMED;
-            swarm.world()
-                    .run(heartbeats * swarm.world().config().heartbeatInterval().toNanos(), () -> false);
+            swarm.passHeartbeats(
+                    application.hidesErrors ? Divergence.HEARTBEATS_UNTIL_HASHED : HEARTBEATS_UNTIL_CLAIMED);
         }
         List<Replica> changed = isAtOnce
                 ? swarm.members(group)

@@ -12,6 +12,9 @@ final class Divergence extends Feature {
     /** Members compare their results in runs of so many entries. */
     static final int RUN = 256;
 
+    /** The members have hashed their declared states so long after the last command. */
+    static final int HEARTBEATS_UNTIL_HASHED = 120;
+
     static final String IS_NOTICED = "Divergence Is Noticed";
 
     private static final int MAX_RUNS = 5;

@@ -48,9 +48,11 @@ final class DivergenceRepair {
                 .map(member -> swarm.application.typesOn(member.id()).initial())
                 .distinct()
                 .count();
-        boolean areComparable = !swarm.application.isOnDisk
-                && group.members().size() > 1
-                && (swarm.application.isDeclared ? schemas == 1 : !swarm.has(FeatureKind.TIMESTAMPED_CAPTURES));
+        Application application = swarm.application;
+        boolean areComparableOnHeap =
+                application.isDeclared ? schemas == 1 : !swarm.has(FeatureKind.TIMESTAMPED_CAPTURES);
+        boolean areComparable =
+                group.members().size() > 1 && (application.isOnDisk ? application.hasRows : areComparableOnHeap);
         if (!areComparable) {
             undecidableAt = swarm.time().now();
         }

@@ -7,6 +7,7 @@ import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.DurableStateMachine.Commit;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Capture;
+import io.raftkit.spi.StateRows;
 import io.raftkit.spi.Verifiable;
 import io.raftkit.spi.Verifier;
 import io.raftkit.typed.DurableTypedStateMachine;
@@ -18,10 +19,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /** The {@link Ledger} with its state in a file, which each commit replaces, and which may be corrupt. */
 final class LedgerOnDisk<C extends Release.Command> extends PlainLedger<C>
-        implements DurableTypedStateMachine<C, String, String>, Verifiable {
+        implements DurableTypedStateMachine<C, String, String>, StateRows, Verifiable {
     private static final int COMMANDS_PER_COMMIT = 20;
 
     /** One of so many commands reads the corrupt part of a state. A snapshot always does. */
@@ -83,6 +86,29 @@ final class LedgerOnDisk<C extends Release.Command> extends PlainLedger<C>
             readAll();
             capture.writeTo(target);
         };
+    }
+
+    @Override
+    public boolean listRows(BiConsumer<Bytes, Bytes> rows) {
+        return false;
+    }
+
+    @Override
+    public Optional<Frozen> freezeRows() {
+        if (!ledger.application.hasRows) {
+            return Optional.empty();
+        }
+        Books frozen = books;
+        return Optional.of(new Frozen() {
+            @Override
+            public boolean list(BiConsumer<Bytes, Bytes> rows) {
+                rows.accept(Bytes.utf8("books"), Bytes.utf8(frozen.toString()));
+                return true;
+            }
+
+            @Override
+            public void close() {}
+        });
     }
 
     @Override

@@ -33,7 +33,7 @@ final class PromisedAlarm {
         this.others = members.stream().filter(member -> !member.equals(odd)).toList();
         Set<NodeId> voters = group.configuration().orElseThrow().voters();
         Application application = swarm.application;
-        this.isExact = application.isDeclared && !application.isOnDisk;
+        this.isExact = application.isOnDisk ? application.hasRows : application.isDeclared;
         boolean isRepeatable = !application.isOnDisk && !swarm.has(FeatureKind.TIMESTAMPED_CAPTURES);
         this.mustBeOutvoted =
                 (isExact || isRepeatable || outvotesByResults) && (voters.size() >= 3 || !voters.contains(odd.id()));
@@ -43,6 +43,10 @@ final class PromisedAlarm {
         swarm.operator.differences.compareData(group); // ends earlier decisions, as the runbook's last step does
         swarm.operator.makeHealthy();
         enterCommonRun(swarm, group); // a removed member may rejoin meanwhile
+        if (Divergence.isHashed(swarm)) { // a copied or accepted state is a witness only once all have agreed on it
+            swarm.passHeartbeats(Divergence.HEARTBEATS_UNTIL_HASHED);
+            swarm.operator.makeHealthy();
+        }
         if (swarm.members(group).stream().allMatch(Replica::isCorrect)) {
             new PromisedAlarm(swarm, group, outvotesByResults).diverge();
         } else {

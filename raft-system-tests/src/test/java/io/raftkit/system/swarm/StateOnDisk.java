@@ -20,6 +20,7 @@ final class StateOnDisk extends Feature {
     @Override
     void begin() {
         application.isOnDisk = true;
+        application.hasRows = swarm.seed % 4 != 3;
         during(
                 1,
                 () -> swarm.inject(

@@ -379,6 +379,10 @@ public final class Swarm implements Extension {
         world().run(timeouts * timeout(), () -> false);
     }
 
+    void passHeartbeats(int heartbeats) {
+        world().run(heartbeats * world().config().heartbeatInterval().toNanos(), () -> false);
+    }
+
     /** Runs the simulation until the condition holds, and fails the run if that takes too long. */
     void await(Group group, String property, String otherwise, BooleanSupplier condition) {
         if (!world().run(MAX_TIMEOUTS_OF_A_WAIT * timeout(), condition)) {

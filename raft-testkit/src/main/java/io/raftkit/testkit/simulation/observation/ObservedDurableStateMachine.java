@@ -2,10 +2,13 @@ package io.raftkit.testkit.simulation.observation;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.spi.StateRows;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -74,6 +77,23 @@ public final class ObservedDurableStateMachine extends ObservedStateMachine
                 observer.noted(view.id() + " could not finish a commit when the power failed");
             }
         }
+    }
+
+    /** This wrapper has no rows of its own. The node asks an exposed state machine directly. */
+    @Override
+    public Optional<Frozen> freezeRows() {
+        if (wrappedStateMachines().isEmpty()) {
+            return machine instanceof StateRows rows ? rows.freezeRows() : Optional.empty();
+        }
+        return Optional.of(new Frozen() {
+            @Override
+            public boolean list(BiConsumer<Bytes, Bytes> rows) {
+                return false;
+            }
+
+            @Override
+            public void close() {}
+        });
     }
 
     @Override
