@@ -53,8 +53,14 @@ final class Application {
     boolean isDeclared;
     boolean isOnDisk;
 
+    /** Whether the state on disk can be hashed in a dispute. */
+    boolean hasRows;
+
     /** Whether a wrongly applied command shows only in its own result, and not in all later ones. */
     boolean showsErrorOnce;
+
+    /** Whether a wrongly applied command shows in no result at all. */
+    boolean hidesErrors;
 
     /** The virtual time until which commits of states find no space. */
     long stateDiskFullUntil;
