@@ -2,9 +2,6 @@ package io.raftkit.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Objects;
-import java.util.HashMap;
-import java.util.Map;
 import io.raftkit.Consistency;
 import io.raftkit.RaftNodeBuilder;
 import io.raftkit.error.StorageException;
@@ -22,7 +19,10 @@ import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -57,7 +57,11 @@ class HalfRestoredTest {
 
     @BeforeEach
     void stopTheThirdNodeWhileTheOthersApplyEntries() {
-        Stream.of("n1", "n2").forEach(id -> cluster.start(id, node -> configured(node).snapshots(stores.computeIfAbsent(id, _ -> new MemorySnapshotStore()))));
+        Stream.of("n1", "n2")
+                .forEach(id -> cluster.start(
+                        id,
+                        node -> configured(node)
+                                .snapshots(stores.computeIfAbsent(id, _ -> new MemorySnapshotStore()))));
         startThird(new MemorySnapshotStore());
         cluster.awaitLeaderOtherThan("n3");
         cluster.stop("n3");
@@ -175,7 +179,9 @@ class HalfRestoredTest {
 
     private void write(Snapshot snapshot, SnapshotStore target) {
         try (SnapshotStore.Writer writer = target.begin(snapshot.metadata())) {
-            Objects.requireNonNull(stores.get(cluster.follower("n1", "n2"))).open(snapshot).transferTo(writer.output());
+            Objects.requireNonNull(stores.get(cluster.follower("n1", "n2")))
+                    .open(snapshot)
+                    .transferTo(writer.output());
             assertThat(writer.commit()).isEqualTo(snapshot);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -4,7 +4,6 @@ import static io.raftkit.fixtures.VirtualCluster.ELECTION_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.SplittableRandom;
 import io.raftkit.RaftNode;
 import io.raftkit.RaftNodeBuilder;
 import io.raftkit.consensus.Message;
@@ -27,6 +26,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
@@ -179,7 +179,11 @@ class HealthCausesTest {
             }
             return false;
         });
-        cluster.start("n3", node -> node.members("n1=a", "n2=b", "n3=c").transport(recording).random(new SplittableRandom(cluster.loop.nanoTime())));
+        cluster.start(
+                "n3",
+                node -> node.members("n1=a", "n2=b", "n3=c")
+                        .transport(recording)
+                        .random(new SplittableRandom(cluster.loop.nanoTime())));
         cluster.pass(NOTICED_WITHIN);
         return probes;
     }

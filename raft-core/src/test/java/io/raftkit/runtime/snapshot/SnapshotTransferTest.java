@@ -35,7 +35,6 @@ class SnapshotTransferTest {
     /** What precedes the state in a snapshot. */
     private static final int TABLE_BYTES = 117;
 
-
     private final VirtualCluster cluster = new VirtualCluster();
     private final Map<String, Long> sent = new TreeMap<>();
     private final List<SnapshotProgress> received = new ArrayList<>();
