@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Queries with each consistency, at a follower that is sometimes disconnected. */
@@ -26,6 +27,12 @@ class ConsistencyTest {
     private final VirtualCluster cluster = VirtualCluster.of("n1", "n2", "n3");
     private final NodeId followerId = NodeId.of(cluster.follower("n1", "n2", "n3"));
     private final RaftNode follower = cluster.node(followerId.value());
+
+    /** A node reads once when it starts, to learn that it has caught up. */
+    @BeforeEach
+    void letThatReadBecomeStale() {
+        cluster.pass(MOST);
+    }
 
     @AfterEach
     void close() {

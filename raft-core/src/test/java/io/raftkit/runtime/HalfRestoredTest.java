@@ -19,7 +19,10 @@ import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -37,6 +40,8 @@ class HalfRestoredTest {
     private final List<Snapshot> installed = new ArrayList<>();
 
     /** A text that survives a restart of the node. Can call {@code atHalf} once within a restore. */
+    private final Map<String, MemorySnapshotStore> stores = new HashMap<>();
+
     private static final class InterruptedText extends Text {
         private Runnable atHalf = () -> {};
 
@@ -52,7 +57,11 @@ class HalfRestoredTest {
 
     @BeforeEach
     void stopTheThirdNodeWhileTheOthersApplyEntries() {
-        Stream.of("n1", "n2").forEach(id -> cluster.start(id, HalfRestoredTest::configured));
+        Stream.of("n1", "n2")
+                .forEach(id -> cluster.start(
+                        id,
+                        node -> configured(node)
+                                .snapshots(stores.computeIfAbsent(id, _ -> new MemorySnapshotStore()))));
         startThird(new MemorySnapshotStore());
         cluster.awaitLeaderOtherThan("n3");
         cluster.stop("n3");
@@ -168,9 +177,11 @@ class HalfRestoredTest {
         assertThat(installed).containsExactly(next);
     }
 
-    private static void write(Snapshot snapshot, SnapshotStore target) {
+    private void write(Snapshot snapshot, SnapshotStore target) {
         try (SnapshotStore.Writer writer = target.begin(snapshot.metadata())) {
-            Bytes.utf8("x".repeat(SIZE) + "y").writeTo(writer.output());
+            Objects.requireNonNull(stores.get(cluster.follower("n1", "n2")))
+                    .open(snapshot)
+                    .transferTo(writer.output());
             assertThat(writer.commit()).isEqualTo(snapshot);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
