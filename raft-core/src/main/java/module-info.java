@@ -69,7 +69,9 @@ module io.raftkit.core {
     exports io.raftkit.runtime.state to
             io.raftkit.coordination.spring;
     exports io.raftkit.shapes to
-            io.raftkit.coordination;
+            io.raftkit.coordination,
+            io.raftkit.storage.mapdb,
+            io.raftkit.storage.rocksdb;
     exports io.raftkit.typed.state to
             io.raftkit.snapshot;
     exports io.raftkit.store to

@@ -104,7 +104,8 @@ final class ApplyCursor {
         if (entry.index() != lastApplied + 1) {
             throw new IllegalStateException(settings + " cannot apply " + entry.id() + " after " + lastApplied);
         }
-        Bytes result = state.follow(entry) || entry.type() == EntryType.NO_OP ? Bytes.EMPTY : applyCommand(entry);
+        Bytes result = application.change(
+                () -> state.follow(entry) || entry.type() == EntryType.NO_OP ? Bytes.EMPTY : applyCommand(entry));
         if (entry.type() == EntryType.CONFIGURATION) {
             configurationIndex = entry.index();
         }

@@ -179,7 +179,18 @@ public abstract class SqliteStateMachine
         });
     }
 
-    /** Answers a query from the tables. An exception fails the query. */
+    /** Releases what an ended session held in the tables; nothing by default. An exception stops the node. */
+    protected void sessionEnded(Connection db, ApplyContext context, long session) throws SQLException {}
+
+    @Override
+    public final void sessionEnded(ApplyContext context, long session) {
+        write(db -> {
+            sessionEnded(db, context, session);
+            return true;
+        });
+    }
+
+    /** Answers a query from the tables. An exception fails the query. Its changes are rolled back. */
     protected abstract Bytes query(Connection db, Bytes query) throws SQLException;
 
     @Override
@@ -187,8 +198,8 @@ public abstract class SqliteStateMachine
         return read(db -> query(db, query));
     }
 
-    /** Changes the tables, as in {@code sessionEnded}. After an exception, all further calls fail. */
-    protected final <T> T write(Work<T> work) {
+    /** Private, so that only the node's calls change the tables. After an exception, all further calls fail. */
+    private <T> T write(Work<T> work) {
         if (failure != null) {
             throw new IllegalStateException(problem(), failure);
         }

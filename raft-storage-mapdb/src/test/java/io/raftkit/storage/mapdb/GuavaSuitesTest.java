@@ -5,17 +5,24 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import com.google.common.collect.testing.ConcurrentMapTestSuiteBuilder;
 import com.google.common.collect.testing.ConcurrentNavigableMapTestSuiteBuilder;
+import com.google.common.collect.testing.NavigableSetTestSuiteBuilder;
+import com.google.common.collect.testing.SetTestSuiteBuilder;
 import com.google.common.collect.testing.TestStringMapGenerator;
+import com.google.common.collect.testing.TestStringSetGenerator;
 import com.google.common.collect.testing.TestStringSortedMapGenerator;
+import com.google.common.collect.testing.TestStringSortedSetGenerator;
 import com.google.common.collect.testing.features.CollectionFeature;
 import com.google.common.collect.testing.features.CollectionSize;
 import com.google.common.collect.testing.features.Feature;
 import com.google.common.collect.testing.features.MapFeature;
+import com.google.common.collect.testing.features.SetFeature;
 import io.raftkit.testkit.files.CrashFileSystem;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.stream.Stream;
 import junit.framework.Test;
 import junit.framework.TestFailure;
@@ -59,35 +66,75 @@ class GuavaSuitesTest {
     @Tag("full")
     @Tag("stores")
     Stream<DynamicTest> aSortedMapIsAConcurrentNavigableMap() {
-        return partsOf(ConcurrentNavigableMapTestSuiteBuilder.using(new TestStringSortedMapGenerator() {
-                    @Override
-                    protected SortedMap<String, String> create(Map.Entry<String, String>[] entries) {
-                        return fill(state.map(nextName(), Serializer.STRING, Serializer.STRING), entries);
-                    }
-                })
-                .named("sorted")
-                .withFeatures(CollectionSize.ANY, CollectionFeature.KNOWN_ORDER)
-                .withFeatures(FEATURES)
-                .createTestSuite());
+        return partsOf(
+                ConcurrentNavigableMapTestSuiteBuilder.using(new TestStringSortedMapGenerator() {
+                            @Override
+                            protected SortedMap<String, String> create(Map.Entry<String, String>[] entries) {
+                                return fill(state.map(nextName(), Serializer.STRING, Serializer.STRING), entries);
+                            }
+                        })
+                        .named("sorted")
+                        .withFeatures(CollectionSize.ANY, CollectionFeature.KNOWN_ORDER)
+                        .withFeatures(FEATURES)
+                        .createTestSuite(),
+                900);
     }
 
     @TestFactory
     Stream<DynamicTest> aHashMapIsAConcurrentMap() {
-        return partsOf(ConcurrentMapTestSuiteBuilder.using(new TestStringMapGenerator() {
-                    @Override
-                    protected Map<String, String> create(Map.Entry<String, String>[] entries) {
-                        return fill(state.hashMap(nextName(), Serializer.STRING, Serializer.STRING), entries);
-                    }
-                })
-                .named("hashed")
-                .withFeatures(CollectionSize.ANY)
-                .withFeatures(FEATURES)
-                .createTestSuite());
+        return partsOf(
+                ConcurrentMapTestSuiteBuilder.using(new TestStringMapGenerator() {
+                            @Override
+                            protected Map<String, String> create(Map.Entry<String, String>[] entries) {
+                                return fill(state.hashMap(nextName(), Serializer.STRING, Serializer.STRING), entries);
+                            }
+                        })
+                        .named("hashed")
+                        .withFeatures(CollectionSize.ANY)
+                        .withFeatures(FEATURES)
+                        .createTestSuite(),
+                900);
+    }
+
+    @TestFactory
+    Stream<DynamicTest> aSortedSetIsANavigableSet() {
+        return partsOf(
+                NavigableSetTestSuiteBuilder.using(new TestStringSortedSetGenerator() {
+                            @Override
+                            protected SortedSet<String> create(String[] elements) {
+                                return refill(state.set(nextName(), Serializer.STRING), elements);
+                            }
+                        })
+                        .named("sorted set")
+                        .withFeatures(CollectionSize.ANY, CollectionFeature.KNOWN_ORDER, SetFeature.GENERAL_PURPOSE)
+                        .createTestSuite(),
+                900);
+    }
+
+    @TestFactory
+    Stream<DynamicTest> aHashSetIsASet() {
+        return partsOf(
+                SetTestSuiteBuilder.using(new TestStringSetGenerator() {
+                            @Override
+                            protected Set<String> create(String[] elements) {
+                                return refill(state.hashSet(nextName(), Serializer.STRING), elements);
+                            }
+                        })
+                        .named("hash set")
+                        .withFeatures(CollectionSize.ANY, SetFeature.GENERAL_PURPOSE)
+                        .createTestSuite(),
+                200);
+    }
+
+    private static <S extends Set<String>> S refill(S set, String[] elements) {
+        set.clear();
+        Collections.addAll(set, elements);
+        return set;
     }
 
     /** One test for each size and each tester or view. One for each of Guava's would flood the reports. */
-    private static Stream<DynamicTest> partsOf(TestSuite suite) {
-        assertThat(suite.countTestCases()).isGreaterThan(900);
+    private static Stream<DynamicTest> partsOf(TestSuite suite, int leastTests) {
+        assertThat(suite.countTestCases()).isGreaterThan(leastTests);
         return Collections.list(suite.tests()).stream()
                 .flatMap(size -> Collections.list(((TestSuite) size).tests()).stream())
                 .map(part -> dynamicTest(part.toString(), () -> check(part)));

@@ -33,9 +33,10 @@ import java.util.function.Function;
  *
  * <p>Extend {@link RocksDbStateMachine} or {@link RocksDbTypedStateMachine} to use it in a state machine.
  *
- * <p>One thread at a time may change the families; others may read them meanwhile. Changes stay on the heap until a
- * commit writes them on another thread. Damaged files cause a {@link StorageException}; any use after {@link #close}
- * causes an {@link IllegalStateException}.
+ * <p>One thread at a time may change the families; others may read them meanwhile. While a node runs, a change outside
+ * its calls of {@code apply}, {@code sessionEnded}, {@code restore} and {@code commit} throws an
+ * {@link IllegalStateException}, as does any use after {@link #close}. Changes stay on the heap until a commit writes
+ * them on another thread. Damaged files cause a {@link StorageException}.
  *
  * <p>The native library is unpacked to {@code java.io.tmpdir}. If that is mounted {@code noexec}, set
  * {@code ROCKSDB_SHAREDLIB_DIR}.

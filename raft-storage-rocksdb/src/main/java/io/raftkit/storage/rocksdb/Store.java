@@ -3,6 +3,7 @@ package io.raftkit.storage.rocksdb;
 import io.raftkit.damage.StateDamage;
 import io.raftkit.error.DamagedStateException;
 import io.raftkit.model.Bytes;
+import io.raftkit.shapes.WriteGuard;
 import io.raftkit.spi.DirectoryLock;
 import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.DurableStateMachine.Commit;
@@ -45,6 +46,7 @@ final class Store implements ColumnFamily.Source, Closeable {
     private final StoreDirectory files;
     private final Tuning tuning;
     private final long commitBytes;
+    private final WriteGuard guard = new WriteGuard();
 
     /** The view that reads use. Its first transaction is {@link #open}, which collects the current changes. */
     private final AtomicReference<View> view;
@@ -164,9 +166,14 @@ final class Store implements ColumnFamily.Source, Closeable {
         }
     }
 
+    private void requireWritable() {
+        requireOpen();
+        guard.require("a change of the RocksDbState");
+    }
+
     @Override
     public void change(String family, Bytes key, @Nullable Bytes value) {
-        requireOpen();
+        requireWritable();
         open.change(family, key, value);
         isChanged = true;
         if (isCleared && open.bytes() >= allowedBytes()) {
@@ -180,6 +187,7 @@ final class Store implements ColumnFamily.Source, Closeable {
 
     Bytes position() {
         requireOpen();
+        guard.joinStartingNode();
         return position;
     }
 
@@ -213,7 +221,7 @@ final class Store implements ColumnFamily.Source, Closeable {
     }
 
     Commit commit(Bytes next) {
-        requireOpen();
+        requireWritable();
         open.change(OWN_FAMILY, POSITION, next);
         position = next;
         isCommitted = true;
@@ -390,6 +398,7 @@ final class Store implements ColumnFamily.Source, Closeable {
      * snapshot, so it becomes the current database on disk only with the next commit.
      */
     synchronized void replace(Content content) throws IOException {
+        requireWritable();
         Path directory = newDatabase();
         try {
             content.writeTo(directory);
@@ -403,6 +412,7 @@ final class Store implements ColumnFamily.Source, Closeable {
 
     /** Switches to an empty database, which becomes the current database on disk only with the next commit. */
     synchronized void clear() throws IOException {
+        requireWritable();
         continueWith(Database.create(newDatabase(), tuning));
         isCleared = true;
     }

@@ -83,10 +83,11 @@ public final class Boundaries {
                             "damage.*",
                             "libraries.*",
                             "phrases.*",
+                            "shapes.WriteGuard",
                             "store.IdleMark",
                             "store.SharedDisk",
                             "store.SharedStore")),
-            Map.entry("raft-storage-rocksdb", Set.of("damage.*", "libraries.*", "phrases.*")),
+            Map.entry("raft-storage-rocksdb", Set.of("damage.*", "libraries.*", "phrases.*", "shapes.WriteGuard")),
             Map.entry("raft-metrics", Set.of("phrases.Causes")),
             Map.entry(
                     "raft-snapshot",

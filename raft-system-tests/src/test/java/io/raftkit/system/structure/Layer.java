@@ -68,8 +68,9 @@ record Layer(String packages, List<Layer> mayUse) {
             CODEC,
             NETTY,
             LIBRARIES);
-    static final Layer MAPDB = layer("storage.mapdb..", MODEL, ERROR, CONSENSUS, SPI, DAMAGE, STORE, TYPED, LIBRARIES);
-    static final Layer ROCKSDB = layer("storage.rocksdb..", MODEL, ERROR, SPI, DAMAGE, LIBRARIES, TYPED);
+    static final Layer MAPDB =
+            layer("storage.mapdb..", MODEL, ERROR, CONSENSUS, SPI, SHAPES, DAMAGE, STORE, TYPED, LIBRARIES);
+    static final Layer ROCKSDB = layer("storage.rocksdb..", MODEL, ERROR, SPI, SHAPES, DAMAGE, LIBRARIES, TYPED);
     static final Layer SNAPSHOT = layer("snapshot..", BACKUP, MODEL, ERROR, CONSENSUS, SPI, DAMAGE, LIBRARIES, TYPED);
     static final Layer METRICS = layer("metrics..", MODEL, ERROR, SPI, API);
     static final Layer SERVER = layer(

@@ -1,11 +1,9 @@
 package io.raftkit.storage.mapdb.maps;
 
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.mapdb.Serializer;
 import org.mapdb.serializer.GroupSerializer;
 import org.mapdb.serializer.SerializerArray;
@@ -98,26 +96,30 @@ final class CorrectedSerializers {
         return narrowed instanceof SerializerCompressionDeflateWrapper<T> wrapper ? new Deflated<>(wrapper) : narrowed;
     }
 
-    /** Replaces {@code STRING_ASCII}, also inside MapDB's serializers for compression, arrays and tuples. */
-    private static Serializer<?> narrowed(Serializer<?> serializer) {
+    /** The serializers inside one of MapDB's serializers for compression, arrays and tuples; none for any other. */
+    static List<Serializer<?>> partsOf(Serializer<?> serializer) {
         Class<?> type = serializer.getClass();
-        if (type == SerializerStringAscii.class) {
-            return NARROW;
-        } else if (type == SerializerArrayTuple.class) {
-            Serializer<?>[] parts = (Serializer<?>[]) Internals.get(type, serializer, "ser");
-            Serializer<?>[] used =
-                    Stream.of(parts).map(CorrectedSerializers::narrowed).toArray(Serializer<?>[]::new);
-            return Arrays.equals(parts, used)
-                    ? serializer
-                    : new SerializerArrayTuple(used, (Comparator<?>[]) Internals.get(type, serializer, "comp"));
-        } else if (!WRAPPERS.contains(type)) {
-            return serializer;
+        if (type == SerializerArrayTuple.class) {
+            return List.of((Serializer<?>[]) Internals.get(type, serializer, "ser"));
         }
         Class<?> owner = type == SerializerArrayDelta.class ? SerializerArray.class : type;
-        Serializer<?> wrapped = (Serializer<?>) Internals.get(owner, serializer, "serializer");
-        Serializer<Object> used = (Serializer<Object>) narrowed(wrapped);
-        if (used.equals(wrapped)) {
-            return serializer;
+        return WRAPPERS.contains(type)
+                ? List.of((Serializer<?>) Internals.get(owner, serializer, "serializer"))
+                : List.of();
+    }
+
+    /** Replaces {@code STRING_ASCII}, also among the {@linkplain #partsOf parts} of a serializer. */
+    private static Serializer<?> narrowed(Serializer<?> serializer) {
+        Class<?> type = serializer.getClass();
+        List<Serializer<?>> parts = partsOf(serializer);
+        Serializer<?>[] usedParts =
+                parts.stream().map(CorrectedSerializers::narrowed).toArray(Serializer<?>[]::new);
+        if (parts.equals(List.of(usedParts))) {
+            return type == SerializerStringAscii.class ? NARROW : serializer;
+        }
+        Serializer<Object> used = (Serializer<Object>) usedParts[0];
+        if (type == SerializerArrayTuple.class) {
+            return new SerializerArrayTuple(usedParts, (Comparator<?>[]) Internals.get(type, serializer, "comp"));
         } else if (type == SerializerArray.class) {
             return new SerializerArray<>(used, (Class<Object>) Internals.get(type, serializer, "componentType"));
         } else if (type == SerializerArrayDelta.class) {

@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.mapdb.Serializer;
+import org.mapdb.serializer.SerializerBoolean;
 
 /**
  * A map of MapDB, or a range of one, that obeys the JDK's contracts. It passes the calls for single keys to MapDB, and
@@ -23,6 +24,9 @@ import org.mapdb.Serializer;
  * <p>Only one thread changes a state, so no method needs to retry.
  */
 abstract class MapView<K, V> extends AbstractMap<K, V> implements ConcurrentMap<K, V> {
+    /** The serializer of the values of a view that stands for a set. */
+    static final Serializer<Boolean> NO_VALUES = new SerializerBoolean();
+
     final ConcurrentMap<K, V> map;
 
     /** The application's serializer, without {@link ComputedValues}, which reads the stack for unequal values. */
@@ -206,6 +210,16 @@ abstract class MapView<K, V> extends AbstractMap<K, V> implements ConcurrentMap<
         @Override
         public boolean contains(Object key) {
             return view.containsKey(key);
+        }
+
+        /** MapDB stores a set as a map without values, in which each key reads as {@code true}. */
+        @Override
+        @SuppressWarnings("unchecked")
+        public boolean add(K key) {
+            if (!view.serializer.equals(NO_VALUES)) {
+                throw new UnsupportedOperationException("a key of a map needs a value: call put on the map");
+            }
+            return ((MapView<K, Object>) view).putIfAbsent(key, true) == null;
         }
 
         @Override

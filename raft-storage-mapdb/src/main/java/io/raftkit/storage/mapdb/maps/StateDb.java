@@ -1,6 +1,7 @@
 package io.raftkit.storage.mapdb.maps;
 
 import java.util.Arrays;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.mapdb.BTreeMap;
 import org.mapdb.DB;
 import org.mapdb.HTreeMap;
@@ -27,6 +28,12 @@ public final class StateDb extends DB {
                 directories.attachTo(hashed);
             }
         });
+    }
+
+    /** Whether this thread is creating or opening a collection, or otherwise changes the catalog. */
+    public boolean isChangingCatalog() {
+        ReentrantReadWriteLock lock = getLock();
+        return lock != null && lock.isWriteLockedByCurrentThread();
     }
 
     private static void prepare(BTreeMap<Object, Object> map, StateStore store) {

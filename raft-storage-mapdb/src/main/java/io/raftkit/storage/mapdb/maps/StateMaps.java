@@ -9,11 +9,15 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.mapdb.Atomic;
@@ -24,7 +28,7 @@ import org.mapdb.Serializer;
 import org.mapdb.serializer.GroupSerializer;
 
 /**
- * Opens the maps of one {@link DB}, with {@link HashedKeys} and {@link CorrectedSerializers} where they need them.
+ * Opens the collections of one {@link DB}, with {@link HashedKeys} and {@link CorrectedSerializers} where needed.
  *
  * <p>Each commit stores how the keys of each hash map are hashed (the map's placement), with a checksum of the commit's
  * position. The checksum does not match if the last commit was by a release that did not update that record. The maps
@@ -33,6 +37,11 @@ import org.mapdb.serializer.GroupSerializer;
 public final class StateMaps {
     private static final Log LOG = Log.of(StateMaps.class);
     private static final String PLACEMENTS = "raftkit.placements";
+
+    // The names of a collection's entries in MapDB's catalog.
+    private static final String KEYS = "keySerializer";
+    private static final String VALUES = "valueSerializer";
+    private static final String ELEMENTS = "serializer";
 
     /** The number of keys to spot-check when opening a hash map whose {@link ByBytes} mode is recorded. */
     private static final int SAMPLE = 64;
@@ -55,8 +64,12 @@ public final class StateMaps {
     private final DB db;
 
     // Guarded by this object.
+    private final StoredSerializers serializers;
     private final Map<String, SortedStateMap<?, ?>> sortedMaps = new HashMap<>();
     private final Map<String, ConcurrentMap<?, ?>> hashMaps = new HashMap<>();
+    private final Map<String, NavigableSet<?>> sortedSets = new HashMap<>();
+    private final Map<String, Set<?>> hashSets = new HashMap<>();
+    private final Map<String, Atomic.Var<?>> variables = new HashMap<>();
     private final Map<String, HashedKeys<?>> hashedKeys = new HashMap<>();
     private final Map<String, ByBytes> placements = new TreeMap<>();
     private Atomic.@Nullable String stored;
@@ -67,6 +80,7 @@ public final class StateMaps {
      */
     public StateMaps(DB db, Bytes position) {
         this.db = db;
+        this.serializers = new StoredSerializers(db);
         if (db.exists(PLACEMENTS)) {
             stored = db.atomicString(PLACEMENTS).open();
             List<String> lines =
@@ -86,8 +100,9 @@ public final class StateMaps {
         return Long.toHexString(checksum.getValue());
     }
 
-    /** Stores the {@link ByBytes} mode of each hash map with a checksum of {@code position}, for the next commit. */
+    /** Stores new serializers, and each hash map's {@link ByBytes} mode with a checksum of {@code position}. */
     public synchronized void store(Bytes position) {
+        serializers.save();
         if (placements.isEmpty()) {
             return;
         }
@@ -100,30 +115,47 @@ public final class StateMaps {
         stored.set(text.toString());
     }
 
-    /** The sorted map with this name, which is created if necessary. */
+    /** Returns a collection that is open already, or else checks its serializers and opens it. */
     @SuppressWarnings("unchecked") // the application passes the same serializers each time
+    private <C, T extends C> T cached(
+            Map<String, C> open, String name, Supplier<Map<String, Serializer<?>>> given, Supplier<T> opener) {
+        T collection = (T) open.get(name);
+        if (collection == null || db.isClosed()) {
+            collection = serializers.open(name, given.get(), opener);
+            open.put(name, collection);
+        }
+        return collection;
+    }
+
+    /** The sorted map with this name, which is created if necessary. */
     public synchronized <K, V> SortedStateMap<K, V> sorted(
             String name, GroupSerializer<K> keys, GroupSerializer<V> values, StateStore store) {
-        SortedStateMap<K, V> map = (SortedStateMap<K, V>) sortedMaps.get(name);
-        if (map == null || db.isClosed()) {
+        return cached(sortedMaps, name, () -> Map.of(KEYS, keys, VALUES, values), () -> {
             if (ONLY_FOR_KEYS.contains(values) && !db.exists(name)) {
                 throw new IllegalArgumentException("the values of the sorted map " + name + " have a delta serializer,"
                         + " which works only for keys: use the one without DELTA in its name");
             }
-            GroupSerializer<K> usedKeys = CorrectedSerializers.ofSortedKeys(keys);
-            if (!usedKeys.equals(keys)
-                    && keys.equals(db.nameCatalogGetClass(db.nameCatalogLoad(), name + "#keySerializer"))) {
-                forgetSerializer(name + "#keySerializer");
-            }
-            GroupSerializer<V> usedValues = CorrectedSerializers.ofSortedValues(values, store);
-            if (!usedValues.equals(values)) {
-                forgetSerializer(name + "#valueSerializer");
-            }
-            BTreeMap<K, V> tree = db.treeMap(name, usedKeys, usedValues).createOrOpen();
-            map = new SortedView<>(Objects.requireNonNull(store.treeOf(Internals.nodeSerializer(tree))), values);
-            sortedMaps.put(name, map);
-        }
-        return map;
+            GroupSerializer<K> usedKeys = replace(name, KEYS, keys, CorrectedSerializers.ofSortedKeys(keys));
+            GroupSerializer<V> usedValues =
+                    replace(name, VALUES, values, CorrectedSerializers.ofSortedValues(values, store));
+            return new SortedView<>(
+                    treeOf(db.treeMap(name, usedKeys, usedValues).createOrOpen(), store), values);
+        });
+    }
+
+    /** The sorted set with this name, which is created if necessary. */
+    public synchronized <E> NavigableSet<E> sortedSet(String name, GroupSerializer<E> elements, StateStore store) {
+        return cached(sortedSets, name, () -> Map.of(ELEMENTS, elements), () -> {
+            GroupSerializer<E> used =
+                    replace(name, ELEMENTS, elements, CorrectedSerializers.ofSortedElements(elements));
+            SortedTree tree = treeOf(db.treeSet(name, used).createOrOpen(), store);
+            return new SortedView<E, Boolean>(tree, MapView.NO_VALUES).keySet();
+        });
+    }
+
+    private static SortedTree treeOf(Object collection, StateStore store) {
+        BTreeMap<?, ?> map = Objects.requireNonNull(Internals.sortedMap(collection));
+        return Objects.requireNonNull(store.treeOf(Internals.nodeSerializer(map)));
     }
 
     /**
@@ -131,51 +163,66 @@ public final class StateMaps {
      *
      * @param keepingDeleted see {@link StateStore#keepingDeleted}
      */
-    @SuppressWarnings("unchecked") // the application passes the same serializers each time
     public synchronized <K, V> ConcurrentMap<K, V> hashed(
             String name, Serializer<K> keys, Serializer<V> values, Consumer<Runnable> keepingDeleted) {
-        ConcurrentMap<K, V> view = (ConcurrentMap<K, V>) hashMaps.get(name);
-        if (view == null || db.isClosed()) {
-            if (WITHOUT_SIZE.contains(keys) && !db.exists(name)) {
-                throw new IllegalArgumentException("the keys of the hash map " + name + " would be stored without their"
-                        + " size, and could not be read: use the serializer without NOSIZE in its name");
-            }
-            HTreeMap<K, V> map;
-            if (CorrectedSerializers.isPlain(keys) || OF_BYTES.contains(keys)) {
-                map = openHashed(name, keys, CorrectedSerializers.ofObjects(keys), values);
-            } else {
-                HashedKeys<K> hashed = (HashedKeys<K>) hashedKeys.computeIfAbsent(name, any -> new HashedKeys<>(keys));
-                boolean isNew = !db.exists(name);
-                map = openHashed(name, keys, hashed, values);
-                // The serializer differs if the application has already opened this map directly through the DB.
-                if (map.getKeySerializer().equals(hashed)) {
-                    place(name, map, hashed, isNew);
-                }
-            }
-            view = new HashView<>(map, values, keepingDeleted);
-            hashMaps.put(name, view);
-        }
-        return view;
+        return cached(hashMaps, name, () -> Map.of(KEYS, keys, VALUES, values), () -> {
+            Serializer<V> usedValues = replace(name, VALUES, values, CorrectedSerializers.ofHashedValues(values));
+            HTreeMap<K, V> map = openHashed(
+                    name, KEYS, keys, used -> db.hashMap(name, used, usedValues).createOrOpen());
+            return new HashView<>(map, values, keepingDeleted);
+        });
     }
 
-    private <K, V> HTreeMap<K, V> openHashed(
-            String name, Serializer<K> keys, Serializer<K> usedKeys, Serializer<V> values) {
-        if (!usedKeys.equals(keys)) {
-            forgetSerializer(name + "#keySerializer");
-        }
-        Serializer<V> usedValues = CorrectedSerializers.ofHashedValues(values);
-        if (!usedValues.equals(values)) {
-            forgetSerializer(name + "#valueSerializer");
-        }
-        return db.hashMap(name, usedKeys, usedValues).createOrOpen();
+    /** The hash set with this name, which is created if necessary. */
+    @SuppressWarnings("unchecked") // each key of a set's map reads as true
+    public synchronized <E> Set<E> hashedSet(String name, Serializer<E> elements, Consumer<Runnable> keepingDeleted) {
+        return cached(hashSets, name, () -> Map.of(ELEMENTS, elements), () -> {
+            HTreeMap<E, ?> map = openHashed(
+                    name,
+                    ELEMENTS,
+                    elements,
+                    used -> db.hashSet(name, used).createOrOpen().getMap());
+            return new HashView<>((HTreeMap<E, Boolean>) map, MapView.NO_VALUES, keepingDeleted).keySet();
+        });
     }
 
-    /** Removes a serializer from MapDB's catalog. MapDB would otherwise prefer it to the corrected serializer. */
-    private void forgetSerializer(String entry) {
-        SortedMap<String, String> catalog = db.nameCatalogLoad();
-        if (catalog.remove(entry) != null) {
-            db.nameCatalogSave(catalog);
+    @SuppressWarnings("unchecked") // the application passes the same serializers each time
+    private <K, M extends HTreeMap<K, ?>> M openHashed(
+            String name, String role, Serializer<K> keys, Function<Serializer<K>, M> opener) {
+        boolean isNew = !db.exists(name);
+        if (WITHOUT_SIZE.contains(keys) && isNew) {
+            throw new IllegalArgumentException("the keys of the hash map or set " + name + " would be stored without"
+                    + " their size, and could not be read: use the serializer without NOSIZE in its name");
         }
+        if (CorrectedSerializers.isPlain(keys) || OF_BYTES.contains(keys)) {
+            return opener.apply(replace(name, role, keys, CorrectedSerializers.ofObjects(keys)));
+        }
+        HashedKeys<K> hashed = (HashedKeys<K>) hashedKeys.computeIfAbsent(name, any -> new HashedKeys<>(keys));
+        M map = opener.apply(replace(name, role, keys, hashed));
+        // The serializer differs if the application has already opened this map directly through the DB.
+        if (map.getKeySerializer().equals(hashed)) {
+            place(name, (HTreeMap<K, ?>) map, hashed, isNew);
+        }
+        return map;
+    }
+
+    /** The variable with this name, which is created if necessary. */
+    public synchronized <V> Atomic.Var<V> variable(String name, Serializer<V> values) {
+        return cached(variables, name, () -> Map.of(ELEMENTS, values), () -> {
+            long id = db.atomicVar(name, values).createOrOpen().getRecid();
+            return new Atomic.Var<>(db.getStore(), id, CorrectedSerializers.ofObjects(values));
+        });
+    }
+
+    /** Returns {@code used}, and removes another serializer from MapDB's catalog, because MapDB would prefer it. */
+    private <S extends Serializer<?>> S replace(String name, String role, Serializer<?> given, S used) {
+        if (!used.equals(given)) {
+            SortedMap<String, String> catalog = db.nameCatalogLoad();
+            if (catalog.remove(name + "#" + role) != null) {
+                db.nameCatalogSave(catalog);
+            }
+        }
+        return used;
     }
 
     /** Chooses how a map's keys are hashed, and rehashes the map if a lookup misses one of its stored keys. */
