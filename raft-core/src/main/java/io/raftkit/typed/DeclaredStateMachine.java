@@ -7,6 +7,8 @@ import io.raftkit.typed.state.StateType;
 import io.raftkit.typed.state.StateType.Captured;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
@@ -43,10 +45,17 @@ import java.util.Optional;
  * another type to a record.
  *
  * <p>A state consists of records, enums, sealed interfaces of those, {@code PersistentMap}, {@code List}, {@code Set},
- * {@code Map}, optionals, primitives, strings, {@code BigInteger}, {@code BigDecimal}, {@code UUID}, {@code URI},
- * {@code Currency}, {@code Bytes} and the values of {@code java.time}. Use {@code PersistentMap} for any collection
- * that grows, because other collections are copied on every change. Other fields of your class are not part of a
- * snapshot.
+ * {@code Map}, {@code SequencedSet}, {@code SequencedMap}, optionals, primitives, strings, {@code BigInteger},
+ * {@code BigDecimal}, {@code UUID}, {@code URI}, {@code Currency}, {@code Bytes} and the values of {@code java.time}.
+ * Use {@code PersistentMap} for any collection that grows, because other collections are copied on every change.
+ *
+ * <p>A record, enum or final class with {@code @JsonValue}, such as an id, is stored as that simple value. Unless it is
+ * an enum, it needs {@code equals}, final fields of simple types, and a constructor or {@code @JsonCreator} that takes
+ * the value. Snapshots fail while the state holds an object that would not come back equal, such as an id of null. An
+ * annotation that is only inherited from an interface does not count.
+ *
+ * <p>A snapshot holds only the state, so each instance field of your class must be {@code transient}: a setting, a
+ * service, or a cache that {@link #restore} rebuilds.
  *
  * <p>Capturing a snapshot only copies the reference to the state. The state is then streamed in the format of
  * {@link JsonCodec}, without any new fields that the cluster's active application version does not know. If a command
@@ -66,10 +75,34 @@ public abstract class DeclaredStateMachine<C, Q, R, S> implements TypedStateMach
      * Sets the initial state, which must be the same on all nodes. The state type is taken from your {@code extends}
      * clause.
      *
-     * @throws IllegalArgumentException if a snapshot could not restore the type unchanged; the message names the field
+     * @throws IllegalArgumentException if a snapshot could not restore the type unchanged, or your class has an
+     *     instance field that is not {@code transient}; the message names the field
      */
     protected DeclaredStateMachine(S initial) {
+        for (Class<?> each = getClass(); each != DeclaredStateMachine.class; each = each.getSuperclass()) {
+            requireTransientFields(each);
+        }
         this.type = new StateType<>(declaredType(getClass(), initial), initial);
+    }
+
+    private static void requireTransientFields(Class<?> machine) {
+        Field[] fields;
+        try {
+            fields = machine.getDeclaredFields();
+        } catch (LinkageError _) {
+            return; // the type of a field belongs to an optional library that is absent
+        }
+        for (Field field : fields) {
+            // The author cannot mark a generated field, whose name has a $ (JLS 3.8), except for a Kotlin delegate.
+            String name = field.getName().replaceFirst("\\$delegate$", "");
+            boolean isGenerated = machine.isSynthetic() || field.isSynthetic() || name.contains("$");
+            if (!isGenerated && (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0) {
+                throw new IllegalArgumentException("the field " + name + " of " + machine.getName() + " is in no"
+                        + " snapshot, so a restart would lose its value. Move it into the state, or mark it transient"
+                        + " (in Kotlin, " + (name.equals(field.getName()) ? "@Transient" : "@delegate:Transient")
+                        + ") if it is a setting, a service or a cache");
+            }
+        }
     }
 
     /** Resolves the type argument {@code S}. If it is still a type variable, tries the class of the initial record. */
@@ -100,8 +133,8 @@ public abstract class DeclaredStateMachine<C, Q, R, S> implements TypedStateMach
     }
 
     /**
-     * Replaces the state. Call it only while you apply an entry. A query that changes the state fails, and its change
-     * is undone.
+     * Replaces the state. While a node runs, call it only in {@code apply}, {@code sessionEnded} or {@code restore},
+     * and on their thread. Any other call, as in a query, throws {@link IllegalStateException} and changes nothing.
      *
      * <p>{@link #state} then returns what a snapshot would restore. New lists, sets and maps are replaced by
      * unmodifiable copies. Unordered collections, such as a {@code HashMap}, are sorted. In a record, a collection or

@@ -27,7 +27,7 @@ class OutvotedHostTest {
     record Revenue(long sum) {}
 
     private static final class Shop extends DeclaredStateMachine<String, String, String, Revenue> {
-        private final int price;
+        private final transient int price;
 
         Shop(int price) {
             super(new Revenue(0));

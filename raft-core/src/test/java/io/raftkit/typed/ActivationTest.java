@@ -53,7 +53,7 @@ class ActivationTest extends DepositVersions {
 
     /** Uses its new field without a version check. */
     private static final class Counting extends DeclaredStateMachine<Plain, String, Long, Counted> {
-        private final boolean hasTimer;
+        private final transient boolean hasTimer;
 
         Counting(boolean hasTimer) {
             super(new Counted(0, 0));

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 class UpgradeGuideTest {
     abstract static class Balance<C> extends DeclaredStateMachine<C, String, Long, Long> {
-        private final ToLongFunction<C> value;
+        private final transient ToLongFunction<C> value;
 
         Balance(ToLongFunction<C> value) {
             super(0L);

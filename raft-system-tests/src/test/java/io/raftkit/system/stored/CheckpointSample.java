@@ -53,7 +53,7 @@ final class CheckpointSample implements Sample {
     }
 
     private static final class Appender extends DeclaredStateMachine<String, String, String, String> {
-        private final int version;
+        private final transient int version;
 
         Appender(int version) {
             super("");

@@ -50,7 +50,7 @@ final class Ledger extends DeclaredStateMachine<Ledger.Add, String, String, Ledg
     /** The chain depends on all commands, so a lost or repeated one shows. */
     record State(UUID chain, PersistentMap<String, Account> accounts) {}
 
-    private final String error;
+    private final transient String error;
 
     /** With an {@code error} that is not empty, this replica diverges. */
     Ledger(String error) {

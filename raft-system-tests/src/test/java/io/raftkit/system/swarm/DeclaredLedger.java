@@ -11,8 +11,8 @@ import java.util.Optional;
 /** The {@link Ledger} with a declared state, which has a schema. */
 final class DeclaredLedger<C extends Release.Command, S extends Release.State<S>>
         extends DeclaredStateMachine<C, String, String, S> {
-    private final Release<C, S> release;
-    private final Ledger ledger;
+    private final transient Release<C, S> release;
+    private final transient Ledger ledger;
 
     DeclaredLedger(Release<C, S> release, Ledger ledger) {
         super(release.initial());
