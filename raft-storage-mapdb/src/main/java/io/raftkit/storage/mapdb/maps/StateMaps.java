@@ -201,7 +201,8 @@ public final class StateMaps {
         M map = opener.apply(replace(name, role, keys, hashed));
         // The serializer differs if the application has already opened this map directly through the DB.
         if (map.getKeySerializer().equals(hashed)) {
-            place(name, (HTreeMap<K, ?>) map, hashed, isNew);
+            // Each placement is stored as one line.
+            place(name.replaceAll("[\r\n]", " "), (HTreeMap<K, ?>) map, hashed, isNew);
         }
         return map;
     }
