@@ -60,7 +60,7 @@ public final class LogReplay {
 
     /** Writes the state as a snapshot holds it. */
     public void writeTo(OutputStream target) throws IOException {
-        try (Capture capture = state.capture(state.levels())) {
+        try (Capture capture = state.captureForSnapshot()) {
             capture.writeTo(target);
         }
     }

@@ -23,6 +23,9 @@ public interface DescribedState extends Described {
     /** The current state, which is immutable. */
     Object current();
 
+    /** The guard that each change of the current state passes. From any thread. */
+    WriteGuard guard();
+
     /** Captures the current state for a comparison. */
     Value captureExactly();
 

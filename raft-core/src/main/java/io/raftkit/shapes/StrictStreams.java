@@ -28,15 +28,21 @@ public final class StrictStreams {
     /** An {@link IOException} or a {@link RuntimeException}; null until the stream fails. */
     private volatile @Nullable Exception failure;
 
+    private boolean hasContent;
+
     private StrictStreams() {}
 
-    /** Calls {@link Capture#writeTo}. Leaves {@code target} open, even if the capture closes its stream. */
-    public static void write(Capture capture, OutputStream target) throws IOException {
+    /**
+     * Calls {@link Capture#writeTo}, and returns whether it has written any byte. Leaves {@code target} open, even if
+     * the capture closes its stream.
+     */
+    public static boolean write(Capture capture, OutputStream target) throws IOException {
         StrictStreams streams = new StrictStreams();
         streams.lend(() -> capture.writeTo(
                 target instanceof FileLinks.Output links
                         ? streams.new LinkingOutput(target, links)
                         : streams.new Output(target)));
+        return streams.hasContent;
     }
 
     /** Calls {@link StateMachine#restore}. */
@@ -92,6 +98,7 @@ public final class StrictStreams {
 
         @Override
         public void write(int value) throws IOException {
+            hasContent = true;
             requireIntact();
             try { // without a lambda, because a DataOutputStream calls this for each byte
                 target.write(value);
@@ -104,6 +111,7 @@ public final class StrictStreams {
         @Override
         public void write(byte[] bytes, int from, int length) throws IOException {
             Objects.checkFromIndexSize(from, length, bytes.length);
+            hasContent |= length > 0;
             call(() -> {
                 target.write(bytes, from, length);
                 return length;
@@ -134,6 +142,7 @@ public final class StrictStreams {
 
         @Override
         public boolean link(Path file, FileLinks.Content content) throws IOException {
+            hasContent |= content.length() > 0;
             return call(() -> links.link(file, content) ? 1 : 0) == 1;
         }
     }

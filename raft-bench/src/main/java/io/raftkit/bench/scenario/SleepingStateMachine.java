@@ -1,6 +1,7 @@
 package io.raftkit.bench.scenario;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.spi.CompleteCapture;
 import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateMachine;
 import java.io.InputStream;
@@ -8,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /** A state machine without state. A request from {@link #taking} sleeps for the given time; others return at once. */
-final class SleepingStateMachine implements StateMachine {
+final class SleepingStateMachine implements StateMachine, CompleteCapture {
     private static final int REQUEST_BYTES = Integer.BYTES + 1;
 
     static Bytes taking(int millis, boolean hasTwoSteps) {

@@ -5,6 +5,7 @@ import io.raftkit.shapes.Change;
 import io.raftkit.shapes.DescribedState;
 import io.raftkit.shapes.Schema;
 import io.raftkit.shapes.SnapshotScope;
+import io.raftkit.shapes.WriteGuard;
 import io.raftkit.spi.StateMachine.Capture;
 import io.raftkit.typed.json.StateRules;
 import java.io.IOException;
@@ -31,6 +32,7 @@ public final class StateType<S> implements DescribedState {
     private final Schema schema;
     private final Bytes shape;
     private final S initial;
+    private final WriteGuard guard = new WriteGuard();
     private S current;
 
     /** Throws {@link IllegalArgumentException} if a snapshot could not restore values of the type unchanged. */
@@ -106,7 +108,13 @@ public final class StateType<S> implements DescribedState {
         }
     }
 
+    @Override
+    public WriteGuard guard() {
+        return guard;
+    }
+
     public void setCurrent(S frozen) {
+        guard.require("setState");
         current = frozen;
     }
 

@@ -5,6 +5,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.phrases.Log;
 import io.raftkit.runtime.state.UsedStateMachines;
 import io.raftkit.server.RaftServer;
+import io.raftkit.spi.CompleteCapture;
 import io.raftkit.spi.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
@@ -48,7 +49,7 @@ final class ReplicatedBean {
      * A placeholder that is used when the state machine beans seem to be meant for another node. If the cluster does
      * have commands or a state of the application, that guess was wrong, and the node stops instead of dropping them.
      */
-    record Vacancy(String problem) implements StateMachine {
+    record Vacancy(String problem) implements StateMachine, CompleteCapture {
         @Override
         public OptionalInt check(Bytes command) {
             throw new IllegalArgumentException(problem);

@@ -17,6 +17,7 @@ class OptionalInterfacesTest {
     private static final Set<String> NOT_OPTIONAL = Set.of(
             "Admission",
             "BlockingLog",
+            "CompleteCapture", // a mark without methods, which a node finds behind wrappers
             "DiskListener",
             "DurableStateMachine",
             "EventLoop",

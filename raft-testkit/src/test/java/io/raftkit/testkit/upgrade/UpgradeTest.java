@@ -7,6 +7,7 @@ import io.raftkit.fixtures.Alarms;
 import io.raftkit.fixtures.Counter;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.TimedCommand;
+import io.raftkit.spi.CompleteCapture;
 import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.testkit.files.CrashFileSystem;
@@ -121,7 +122,7 @@ class UpgradeTest {
         }
     }
 
-    private record Answering(String answer) implements TypedStateMachine<String, String, String> {
+    private record Answering(String answer) implements TypedStateMachine<String, String, String>, CompleteCapture {
         StateMachine onBytes() {
             return new Protocol<>(Codec.TEXT, Codec.TEXT, Codec.TEXT).stateMachine(this);
         }
