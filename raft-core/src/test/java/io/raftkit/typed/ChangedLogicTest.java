@@ -97,6 +97,11 @@ class ChangedLogicTest extends DepositVersions {
         assertThat(store("n1").openCheckpoint()).isEmpty();
     }
 
+    private void assertContradicted(RaftNode node) {
+        cluster.await(() -> node.failure().isPresent());
+        assertThat(node.failure().orElseThrow()).hasMessageContaining("acceptResultsBefore");
+    }
+
     private byte[] checkpoint() throws IOException {
         return store("n1").openCheckpoint().orElseThrow().readAllBytes();
     }
@@ -346,7 +351,7 @@ class ChangedLogicTest extends DepositVersions {
 
         RaftNode node = start("n1", TWICE, 2);
 
-        assertStopped(node, "acceptResultsBefore");
+        assertContradicted(node);
         assertThat(store("n1").openCheckpoint()).isEmpty();
     }
 
@@ -367,7 +372,7 @@ class ChangedLogicTest extends DepositVersions {
                 }
             }
         };
-        assertStopped(restart("n1", TWICE, 2), "acceptResultsBefore");
+        assertContradicted(restart("n1", TWICE, 2));
 
         wrapper = machine -> machine;
         roll(TWICE, 2);
