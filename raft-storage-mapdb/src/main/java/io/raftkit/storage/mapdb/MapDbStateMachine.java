@@ -7,6 +7,7 @@ import io.raftkit.spi.Verifiable;
 import io.raftkit.spi.Verifier;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
@@ -35,6 +36,11 @@ public abstract class MapDbStateMachine
     @Override
     public boolean listRows(BiConsumer<Bytes, Bytes> rows) {
         return CollectionRows.list(state.db(), rows);
+    }
+
+    @Override
+    public Optional<Frozen> freezeRows() {
+        return Optional.of(state.freezeRows());
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.raftkit.spi.Verifier;
 import io.raftkit.typed.DurableTypedStateMachine;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
@@ -46,6 +47,11 @@ public abstract class MapDbTypedStateMachine<C, Q, R>
     @Override
     public boolean listRows(BiConsumer<Bytes, Bytes> rows) {
         return CollectionRows.list(state.db(), rows);
+    }
+
+    @Override
+    public Optional<Frozen> freezeRows() {
+        return Optional.of(state.freezeRows());
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.raftkit.spi.DurableStateMachine.Commit;
 import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateFiles;
 import io.raftkit.spi.StateMachine.Capture;
+import io.raftkit.spi.StateRows;
 import io.raftkit.spi.Verifiable;
 import io.raftkit.spi.Verifier;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Column families in RocksDB that survive crashes: for state machines with a large state, or with many random writes.
@@ -114,18 +116,44 @@ public final class RocksDbState implements AutoCloseable {
     }
 
     void listRows(BiConsumer<Bytes, Bytes> rows) {
+        list(families(this::family), rows);
+    }
+
+    /** RocksDB knows no data but the bytes that commands have written and will read, so its rows count as canonical. */
+    StateRows.Frozen freezeRows() {
+        FrozenState frozen = freeze();
+        Map<String, ColumnFamily> families = families(frozen::family);
+        return new StateRows.Frozen() {
+            @Override
+            public boolean list(BiConsumer<Bytes, Bytes> rows) {
+                RocksDbState.list(families, rows);
+                return true;
+            }
+
+            @Override
+            public void close() {
+                frozen.close();
+            }
+        };
+    }
+
+    private Map<String, ColumnFamily> families(Function<String, ColumnFamily> opener) {
         View view = store.view();
         Set<String> names = new HashSet<>(view.database().familyNames());
         view.transactions().forEach(each -> names.addAll(each.families().keySet()));
         names.removeIf(name -> name.startsWith("raftkit."));
-        for (String name : names) {
-            for (Map.Entry<Bytes, Bytes> row : family(name).all()) {
+        return names.stream().collect(Collectors.toMap(name -> name, opener));
+    }
+
+    private static void list(Map<String, ColumnFamily> families, BiConsumer<Bytes, Bytes> rows) {
+        families.forEach((name, family) -> {
+            for (Map.Entry<Bytes, Bytes> row : family.all()) {
                 rows.accept(
                         Bytes.utf8(name + "/"
                                 + HexFormat.of().formatHex(row.getKey().toByteArray())),
                         row.getValue());
             }
-        }
+        });
     }
 
     /** See {@link DurableStateMachine#position}. */

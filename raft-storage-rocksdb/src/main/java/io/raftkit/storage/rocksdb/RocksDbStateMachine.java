@@ -8,6 +8,7 @@ import io.raftkit.spi.Verifier;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
@@ -37,6 +38,11 @@ public abstract class RocksDbStateMachine
     public boolean listRows(BiConsumer<Bytes, Bytes> rows) {
         state.listRows(rows);
         return true;
+    }
+
+    @Override
+    public Optional<Frozen> freezeRows() {
+        return Optional.of(state.freezeRows());
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.raftkit.typed.DurableTypedStateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
@@ -48,6 +49,11 @@ public abstract class RocksDbTypedStateMachine<C, Q, R>
     public boolean listRows(BiConsumer<Bytes, Bytes> rows) {
         state.listRows(rows);
         return true;
+    }
+
+    @Override
+    public Optional<Frozen> freezeRows() {
+        return Optional.of(state.freezeRows());
     }
 
     @Override

@@ -24,7 +24,7 @@ final class CorrectedSerializers {
     private static final NarrowStrings NARROW = new NarrowStrings();
 
     /** Serializers of immutable values with {@code equals} and a hash code that is the same in every process. */
-    private static final List<Serializer<?>> OF_PLAIN_VALUES = List.of(
+    static final List<Serializer<?>> OF_PLAIN_VALUES = List.of(
             Serializer.STRING,
             Serializer.STRING_ORIGHASH,
             Serializer.STRING_DELTA,

@@ -14,9 +14,12 @@ import org.mapdb.serializer.GroupSerializer;
  * itself get them afterwards.
  */
 public final class StateDb extends DB {
+    final StateStore stateStore;
+
     /** @param cachedNodes how many inner nodes of sorted maps, and directories of hash maps, to keep on the heap */
     public StateDb(StateStore store, boolean exists, int cachedNodes) {
         super(new NodeCache(store, cachedNodes), exists, true, StateDb.class.getClassLoader(), 0);
+        this.stateStore = store;
         DirectoryCache directories = new DirectoryCache(store, cachedNodes, store::preallocateAdjacent);
         Internals.onOpen(this, collection -> {
             BTreeMap<Object, Object> map = Internals.sortedMap(collection);

@@ -39,14 +39,14 @@ public final class StateMaps {
     private static final String PLACEMENTS = "raftkit.placements";
 
     // The names of a collection's entries in MapDB's catalog.
-    private static final String KEYS = "keySerializer";
-    private static final String VALUES = "valueSerializer";
-    private static final String ELEMENTS = "serializer";
+    static final String KEYS = "keySerializer";
+    static final String VALUES = "valueSerializer";
+    static final String ELEMENTS = "serializer";
 
     /** The number of keys to spot-check when opening a hash map whose {@link ByBytes} mode is recorded. */
     private static final int SAMPLE = 64;
 
-    private static final List<Serializer<?>> OF_BYTES =
+    static final List<Serializer<?>> OF_BYTES =
             List.of(Serializer.BYTE_ARRAY, Serializer.BYTE_ARRAY_DELTA, Serializer.BYTE_ARRAY_DELTA2);
 
     /** Serializers that fail on an empty leaf, and so cannot be used for values. */

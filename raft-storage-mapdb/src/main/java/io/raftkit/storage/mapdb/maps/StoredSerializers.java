@@ -4,9 +4,11 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.mapdb.DB;
 import org.mapdb.Serializer;
 
@@ -48,7 +50,7 @@ final class StoredSerializers {
     <T> T open(String name, Map<String, Serializer<?>> serializers, Supplier<T> opener) {
         Map<String, String> added = new HashMap<>();
         new TreeMap<>(serializers).forEach((role, serializer) -> {
-            String key = URLEncoder.encode(name, StandardCharsets.UTF_8) + "#" + role;
+            String key = keyOf(name, role);
             String given = describe(serializer);
             String stored = recorded.get(key);
             if (stored == null) {
@@ -66,6 +68,19 @@ final class StoredSerializers {
         recorded.putAll(added);
         isChanged |= !added.isEmpty();
         return collection;
+    }
+
+    private static String keyOf(String name, String role) {
+        return URLEncoder.encode(name, StandardCharsets.UTF_8) + "#" + role;
+    }
+
+    /** The stored serializer, if it is one of MapDB's constants for numbers, text and bytes. */
+    Optional<Serializer<?>> plain(String name, String role) {
+        Serializer<?> constant = db.nameCatalogGetClass(db.nameCatalogLoad(), name + "#" + role);
+        String stored = recorded.getOrDefault(keyOf(name, role), constant == null ? CUSTOM : describe(constant));
+        return Stream.concat(CorrectedSerializers.OF_PLAIN_VALUES.stream(), StateMaps.OF_BYTES.stream())
+                .filter(each -> !stored.equals(CUSTOM) && stored.equals(describe(each)))
+                .findFirst();
     }
 
     private static String describe(Serializer<?> serializer) {
