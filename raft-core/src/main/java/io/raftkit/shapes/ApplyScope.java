@@ -5,7 +5,7 @@ package io.raftkit.shapes;
  * because all releases must produce the same state.
  *
  * <p>Set by {@code ReplicatedState} around {@code apply}, and by {@code SnapshotScope} around {@code restore}. Read by
- * {@code CommandScope}, {@code Format}, {@code OmittedFields} and {@code ProtobufCodec}.
+ * {@code CommandScope}, {@code Objections}, {@code OmittedFields} and {@code ProtobufCodec}.
  */
 public final class ApplyScope {
     private static final ThreadLocal<boolean[]> ENTERED = ThreadLocal.withInitial(() -> new boolean[1]);
