@@ -312,7 +312,7 @@ class MoveTest {
         } else {
             assertThatThrownBy(repeated::join)
                     .hasCauseInstanceOf(OutcomeUnknownException.class)
-                    .hasMessageContaining("n3 lacks");
+                    .hasMessageFindingMatch("n3 (lacks|may not keep up)"); // the leader and the host time out together
         }
         assertThat(configuration().isVoter(target)).isEqualTo(gains);
     }

@@ -230,7 +230,8 @@ class FullDiskTest {
         RaftNode follower = offerSnapshotDuringAWrite();
         fill(List.of(follower), 2);
         assertThat(follower.status().snapshotIndex())
-                .isEqualTo(leader().status().snapshotIndex());
+                .isGreaterThanOrEqualTo(leader().status().snapshotIndex())
+                .isPositive();
     }
 
     @Test

@@ -207,7 +207,7 @@ class HalfRestoredTest {
             }
             onFirst = null;
             once.run();
-            InputStream half = Bytes.wrap(whole.readNBytes(SIZE / 2)).asInputStream();
+            InputStream half = Bytes.wrap(whole.readNBytes(SIZE * 3 / 4)).asInputStream();
             return new SequenceInputStream(half, new InputStream() {
                 @Override
                 public int read() throws IOException {

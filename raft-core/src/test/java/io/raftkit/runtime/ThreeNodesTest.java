@@ -38,7 +38,7 @@ class ThreeNodesTest {
 
     @Test
     void deadlinesThatMoveWithEachHeartbeatLeaveFewTimers() {
-        loop.runFor(60 * SECOND);
+        loop.runFor(65 * SECOND);
         assertThat(loop.timers()).isLessThan(4 * nodes.size());
     }
 

@@ -7,6 +7,7 @@ import io.raftkit.runtime.limits.SharedPipeline;
 import io.raftkit.runtime.node.HeapBytes;
 import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.session.SessionRequest;
 import io.raftkit.spi.EventLoop;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -171,8 +172,9 @@ final class CommitBacklog {
         return clock.nanoTime() - lastAt >= Math.max(pollNanos, pause);
     }
 
+    /** A statement alone is not counted: its small batch would distort the pace of the commands. */
     void appended(List<LogEntry> entries) {
-        if (!pace.isLeader()) {
+        if (!pace.isLeader() || (entries.size() == 1 && SessionRequest.compares(entries.getFirst()))) {
             return;
         }
         long now = clock.nanoTime();

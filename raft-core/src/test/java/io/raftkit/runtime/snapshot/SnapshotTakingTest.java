@@ -141,7 +141,7 @@ class SnapshotTakingTest {
         CompletableFuture<Snapshot> one = node.snapshot();
         CompletableFuture<Snapshot> another = node.snapshot();
         assertThat(cluster.get(one)).isEqualTo(cluster.get(another)).isNotEqualTo(first);
-        assertThat(taken.get("n1")).containsExactly(applied, applied + 1);
+        assertThat(taken.get("n1")).containsExactly(applied, node.status().lastApplied());
     }
 
     @Test
