@@ -106,6 +106,7 @@ class SettingsTest {
                 "applicationVersion",
                 "holdVersion",
                 "checkpointTimeout",
+                "acceptResultsBefore",
                 "outvoteReplicas"));
         listed.addAll(List.of("keepVoters", "replaceAfter", "removeAfter"));
         for (String heading : List.of("Server", "Node", "Network", "Log on disk", "Snapshots on disk")) {
