@@ -12,22 +12,19 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
-import io.raftkit.model.Risk;
 import io.raftkit.model.Suffrage;
 import io.raftkit.spi.StateMachine;
-import io.raftkit.typed.Codec;
-import io.raftkit.typed.JsonCodec;
-import io.raftkit.typed.Protocol;
-import io.raftkit.typed.TypedStateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes whose state machines lack names, or have other ones than the log and the snapshots. */
 class ChangedNamesTest {
@@ -35,6 +32,7 @@ class ChangedNamesTest {
 
     private final VirtualCluster cluster = new VirtualCluster();
     private int features = Levels.REVISED_RULES;
+    private UnaryOperator<RaftNodeBuilder> settings = builder -> builder;
 
     /** Does not say what it wraps. */
     private record Hiding(StateMachine inner) implements StateMachine {
@@ -83,13 +81,18 @@ class ChangedNamesTest {
         cluster.start(
                 id,
                 builder -> OldLevels.upTo(
-                                features, builder.stateMachine(machine).applicationVersion(version))
+                                features,
+                                settings.apply(builder).stateMachine(machine).applicationVersion(version))
                         .members(IDS.stream().map(VirtualCluster::endpoint).toList()));
     }
 
     private void restart(String id, StateMachine machine) {
+        restart(id, machine, 2);
+    }
+
+    private void restart(String id, StateMachine machine, int version) {
         cluster.stop(id);
-        start(id, machine, 2);
+        start(id, machine, version);
         cluster.pass(Duration.ofSeconds(3));
     }
 
@@ -201,8 +204,8 @@ class ChangedNamesTest {
         restart("n2", new Text());
         assertStopped("n2", "the command is for the state machine b");
 
-        restart("n1", StateMachines.of("a", new Text()));
-        restart("n2", StateMachines.of("a", new Text()));
+        restart("n1", withoutB());
+        restart("n2", withoutB());
         assertAllHave("x");
     }
 
@@ -212,93 +215,143 @@ class ChangedNamesTest {
         restart(id, machine);
     }
 
+    private static StateMachines onlyA() {
+        return StateMachines.of("a", new Text());
+    }
+
+    private static StateMachines withoutB() {
+        return onlyA().removed("b");
+    }
+
+    private void assertNoSnapshot(String id, String reason) {
+        assertThatThrownBy(() -> cluster.get(cluster.node(id).snapshot())).hasStackTraceContaining(reason);
+    }
+
     @ParameterizedTest
-    @CsvSource({"false, 1", "true, 1", "false, 2", "true, 3"})
-    void anAbsentStateMachineReturnsWithItsStateAndTheCommandsThatItHasMissed(boolean hasSnapshot, int level) {
-        features = level;
+    @ValueSource(booleans = {false, true})
+    void aStateMachineIsOmittedOnlyByItsDeclarationInAHigherVersion(boolean hasSnapshot) {
+        features = Levels.NEWEST;
         startAll(() -> named("a", "b", 0));
-        write(machine("n2", "b"), "1");
+        IDS.forEach(id -> restart(id, named("a", "b", 0)));
+        write(machine("n1", "b"), "y");
         if (hasSnapshot) {
             cluster.get(cluster.node("n1").snapshot());
         }
-        restart("n1", StateMachines.of("a", new Text()));
-        write(machine("n2", "b"), "2");
-        snapshotAndRestart("n1", StateMachines.of("a", new Text()));
-        write(machine("n2", "b"), "3");
-        assertThat(cluster.node("n1").risks().toString()).contains("lacks the state machine b", "removed(name)");
+        cluster.stop("n1");
 
-        snapshotAndRestart("n1", named("a", "b", 0));
-        assertThat(read(machine("n1", "b"))).isEqualTo("123");
-        assertThat(cluster.node("n1").risks().toString()).doesNotContain("lacks the state machine");
-        snapshotAndRestart("n1", named("a", "b", 0));
-        assertThat(read(machine("n1", "b"))).isEqualTo("123");
+        assertRefused("n1", onlyA(), "has the state machine b, which this server lacks");
+        assertRefused("n1", onlyA().restoredByName(), "StateMachines.removed(name)");
+        assertRefused("n1", withoutB(), "raise applicationVersion, such as to 3");
+
+        start("n1", named("a", "b", 0), 2);
+        cluster.awaitLeaderOtherThan("none");
+        assertThat(read(machine("n1", "b"))).isEqualTo("y");
+    }
+
+    @Test
+    void aHeldRemovalIsRolledBackWithAllData() {
+        features = Levels.NEWEST;
+        startAll(() -> named("a", "b", 0));
+        write(machine("n1", "b"), "1");
+        settings = builder -> builder.holdVersion(true).snapshotPolicy(since -> true);
+        restart("n1", withoutB());
+        write(machine("n2", "b"), "2");
+        IDS.forEach(id -> restart(id, withoutB()));
+        write(cluster.leader(), "y");
+        assertNoSnapshot("n1", "drops the state machine b");
+
+        IDS.forEach(id -> restart(id, named("a", "b", 0), 1));
+
+        assertAllHave("xy");
+        IDS.forEach(id -> assertThat(read(machine(id, "b"))).isEqualTo("12"));
+    }
+
+    @Test
+    void snapshotsResumeWhenARemovalIsActiveAlsoBesideALaterVersion() {
+        features = Levels.NEWEST;
+        startAll(() -> named("a", "b", 0));
+        write(machine("n1", "b"), "1");
+        restart("n1", withoutB(), 3);
+        restart("n2", withoutB());
+        restart("n3", withoutB());
+
+        IDS.forEach(id -> snapshotAndRestart(id, withoutB()));
+
+        assertAllHave("x");
+    }
+
+    @Test
+    void anAdditionIsRolledBackFromASnapshotWhileItIsNotActive() {
+        features = Levels.NEWEST;
+        startAll(() -> named("a", "b", 0));
+        write(machine("n1", "b"), "y");
+        restart("n1", named("a", "b", 0).and("c", new Text(), 2));
+        write(cluster.leader(), "");
+        cluster.get(cluster.node("n1").snapshot());
+
+        restart("n1", named("a", "b", 0), 1);
+
+        assertThat(read(machine("n1", "b"))).isEqualTo("y");
+    }
+
+    @Test
+    void anAdditionWithoutAVersionStopsTheOtherMembersOnlyAtItsFirstCommand() {
+        features = Levels.NEWEST;
+        startAll(ChangedNamesTest::onlyA);
+        restart("n1", named("a", "b", 0), 1);
+        restart("n2", named("a", "b", 0), 1);
+        assertAllHave("x");
+        lead("n1");
+
+        write(machine("n1", "b"), "y");
+
+        assertStopped("n3", "has the state machine b, which this server lacks");
+        restart("n3", named("a", "b", 0), 1);
+        assertThat(read(machine("n3", "b"))).isEqualTo("y");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {Levels.SESSIONS, Levels.REVISED_RULES})
+    void withoutRecordedNamesAnOmittedStateMachineKeepsItsCommandsInTheLog(int level) {
+        features = level;
+        startAll(() -> named("a", "b", 0));
+        write(machine("n2", "b"), "1");
+        restart("n1", onlyA());
+        write(machine("n2", "b"), "2");
+        assertNoSnapshot("n1", "has the state machine b, which this server lacks");
+
+        restart("n1", named("a", "b", 0));
+
+        assertThat(read(machine("n1", "b"))).isEqualTo("12");
+    }
+
+    @Test
+    void anUnknownNestedNameDoesNotReachTheLog() {
+        features = Levels.NEWEST;
+        startAll(() -> onlyA().and("outer", named("b", "c", 0)));
+
+        assertThatThrownBy(() -> write(machine("n1", "outer").machine("typo"), "y"))
+                .hasRootCauseInstanceOf(InvalidRequestException.class)
+                .hasMessageContaining("not all members have the state machine typo");
+
+        assertThat(cluster.get(cluster.node("n1").snapshot()).index()).isPositive();
     }
 
     @Test
     void aLeaderWithoutTheStateMachineDoesNotCallAnAppliedCommandRefused() {
         features = Levels.NEWEST;
         startAll(() -> named("a", "b", 0));
-        restart("n1", StateMachines.of("a", new Text()));
+        restart("n1", withoutB());
         var command = cluster.get(Session.open(machine("n2", "b"))).prepare(Bytes.utf8("1"));
         lead("n1");
-        assertThatThrownBy(() -> cluster.get(command.propose())).hasRootCauseInstanceOf(ResultLostException.class);
-        snapshotAndRestart("n1", named("a", "b", 0));
-        lead("n1");
 
-        assertThatThrownBy(() -> cluster.get(Session.ask(machine("n1", "b"), command.handle(), Duration.ofSeconds(5))))
-                .hasRootCauseInstanceOf(ResultLostException.class);
-        assertThat(read(machine("n1", "b"))).isEqualTo("1");
+        assertThatThrownBy(() -> cluster.get(command.propose())).hasRootCauseInstanceOf(ResultLostException.class);
+
+        assertThat(read(machine("n2", "b"))).isEqualTo("1");
     }
 
     private void lead(String id) {
         cluster.get(cluster.leader().administration().transferLeadership(NodeId.of(id)));
-    }
-
-    record Note(String text) {}
-
-    private static StateMachines withTyped() {
-        Text text = new Text();
-        TypedStateMachine<Note, String, String> notes = new TypedStateMachine<>() {
-            @Override
-            public String apply(StateMachine.ApplyContext context, Note note) {
-                return text.apply(context, Bytes.utf8(note.text())).toUtf8();
-            }
-
-            @Override
-            public String query(String query) {
-                return text.text();
-            }
-
-            @Override
-            public StateMachine.Capture capture() {
-                return text.capture();
-            }
-
-            @Override
-            public void restore(InputStream source) throws IOException {
-                text.restore(source);
-            }
-
-            @Override
-            public void sessionEnded(StateMachine.ApplyContext context, long session) {}
-        };
-        var protocol = new Protocol<>(JsonCodec.of(Note.class), Codec.TEXT, Codec.TEXT);
-        return StateMachines.of("a", new Text()).and("b", protocol.stateMachine(notes));
-    }
-
-    @Test
-    void aTypedStateMachineReturnsAfterAllMembersHaveRunWithoutIt() {
-        features = Levels.NEWEST;
-        startAll(ChangedNamesTest::withTyped);
-        write(machine("n1", "b"), "{\"text\":\"1\"}");
-        cluster.get(cluster.node("n1").snapshot());
-        write(machine("n1", "b"), "{\"text\":\"2\"}");
-
-        IDS.forEach(id -> restart(id, StateMachines.of("a", new Text())));
-        IDS.forEach(id -> snapshotAndRestart(id, withTyped()));
-
-        write(machine("n1", "b"), "{\"text\":\"3\"}");
-        IDS.forEach(id -> assertThat(read(machine(id, "b"))).endsWith("123"));
     }
 
     private void assertRefused(String id, StateMachine machine, String reason) {
@@ -316,28 +369,29 @@ class ChangedNamesTest {
         cluster.stop("n1");
 
         assertRefused("n1", named("b", "a", since), "the first state machine is a in the cluster's data, but b");
-        assertRefused("n1", named("a", "c", since), "has a state machine b, and this server has c instead");
+        assertRefused("n1", named("a", "c", since), "has the state machine b, which this server lacks");
 
         start("n1", named("a", "b", since), 1);
         cluster.pass(Duration.ofSeconds(3));
         assertAllHave("x");
     }
 
-    @Test
-    void aNewMemberWithAnotherOrderStops() {
+    @ParameterizedTest
+    @CsvSource({"b, a, the first state machine is a", "a, c, has the state machine b"})
+    void aNewMemberWithAnotherOrderOrOtherNamesStops(String first, String second, String reason) {
         features = Levels.NEWEST;
         startAll(() -> named("a", "b", 0));
 
         cluster.start(
                 "n4",
                 node -> node.joinAs(Suffrage.LEARNER, VirtualCluster.endpoint("n4"), VirtualCluster.endpoint("n1"))
-                        .stateMachine(named("b", "a", 0))
-                        .applicationVersion(1));
+                        .stateMachine(named(first, second, 2))
+                        .applicationVersion(2));
         Member member = Member.joining(VirtualCluster.endpoint("n4"), Suffrage.LEARNER);
         var _ = cluster.leader().administration().changeMembers(members -> members.with(member));
         cluster.pass(Duration.ofSeconds(10));
 
-        assertStopped("n4", "the first state machine is a");
+        assertStopped("n4", reason);
     }
 
     @Test
@@ -357,62 +411,18 @@ class ChangedNamesTest {
     }
 
     @Test
-    void bothBuildsStartDuringAReplacementAndNoVersionIsHeld() {
-        features = Levels.NEWEST;
-        Supplier<StateMachine> replaced = () -> named("a", "c", 0).removed("b");
-        startAll(() -> named("a", "b", 0));
-
-        for (StateMachine machine : List.of(
-                replaced.get(),
-                named("a", "b", 0),
-                replaced.get(),
-                named("a", "c", 0).and("d", new Text()))) {
-            cluster.stop("n1");
-            start("n1", machine, 1);
-            cluster.pass(Duration.ofSeconds(3));
-
-            assertAllHave("x");
-            assertThat(cluster.node("n1").risks()).map(Risk::kind).doesNotContain(Risk.Kind.VERSION_HELD);
-        }
-    }
-
-    @Test
-    void aLaterVersionMayAddAStateMachineAndOmitAnother() {
-        features = Levels.NEWEST;
-        startAll(() -> named("a", "b", 0));
-
-        IDS.forEach(id -> restart(id, named("a", "c", 2)));
-        IDS.forEach(id -> restart(id, named("a", "c", 2)));
-        cluster.stop("n1");
-
-        assertRefused("n1", named("a", "d", 2), "has a state machine b and c, and this server has d instead");
-    }
-
-    @Test
-    void aStateMachineThatWasOmittedBeforeTheFirstRecordOfNamesMayReturn() {
-        startAll(() -> named("a", "b", 0));
-        write(machine("n1", "b"), "y");
-        features = Levels.NEWEST;
-        IDS.forEach(id -> restart(id, named("a", "c", 2)));
-
-        restart("n1", named("a", "b", 0));
-
-        assertThat(cluster.node("n1").failure()).isEmpty();
-    }
-
-    @Test
     void aNewMemberIsNotComparedWithTheNamesOfFormerReleases() {
         features = Levels.NEWEST;
         startAll(() -> named("a", "b", 0));
         for (int i = 0; i < 8; i++) { // so that the log arrives in several parts
             write(machine("n1", "b"), "y".repeat(500_000));
         }
-        IDS.forEach(id -> restart(id, StateMachines.of("a", new Text()).removed("b")));
-        IDS.forEach(id -> restart(id, named("a", "c", 0)));
+        IDS.forEach(id -> restart(id, withoutB()));
+        IDS.forEach(id -> restart(id, named("a", "c", 0).removed("b")));
 
         RaftNode added = cluster.start(
                 "n4",
-                node -> node.stateMachine(named("a", "c", 0))
+                node -> node.stateMachine(named("a", "c", 0).removed("b"))
                         .applicationVersion(2)
                         .join(VirtualCluster.endpoint("n4"), VirtualCluster.endpoint("n1")));
         cluster.pass(Duration.ofSeconds(10));
@@ -440,7 +450,7 @@ class ChangedNamesTest {
 
         snapshotAndRestart("n1", named("a", "c", 1));
 
-        assertStopped("n1", "has a state machine b, and this server has c instead");
+        assertStopped("n1", "has the state machine b, which this server lacks");
     }
 
     @Test
@@ -450,10 +460,10 @@ class ChangedNamesTest {
         cluster.get(cluster.node("n1").snapshot());
 
         restart("n1", named("a", "c", 0));
-        assertStopped("n1", "restoredByName()");
+        assertStopped("n1", "removed(name)");
         restart("n1", named("b", "c", 0));
         assertStopped("n1", "restoredByName()");
-        restart("n1", StateMachines.of("b", new Text()).restoredByName().and("c", new Text()));
+        restart("n1", StateMachines.of("b", new Text()).restoredByName().removed("a"));
 
         assertThat(cluster.get(machine("n1", "b").read(Bytes.EMPTY, Consistency.LINEARIZABLE))
                         .result())
@@ -471,9 +481,9 @@ class ChangedNamesTest {
         restart("n1", named("aa", "b", 0));
         assertStopped("n1", "the first state machine is a in the snapshot, but aa on this server");
         restart("n1", named("a", "bb", 0));
-        assertStopped("n1", "has a state machine b, and this server has bb instead");
+        assertStopped("n1", "has the state machine b, which this server lacks");
 
-        restart("n1", named("a", "replacement", 2));
+        restart("n1", named("a", "replacement", 2).removed("b"));
         assertAllHave("x");
     }
 }

@@ -63,18 +63,6 @@ class EndedSessionsTest {
     }
 
     @Test
-    void oneThatWasAbsentIsToldWhenItReturns() throws IOException {
-        all.sessionEnded(at(Levels.REVISED_RULES, 1), 1);
-        StateMachines lacking = StateMachines.of("a", new Ended());
-        lacking.restore(snapshot(all));
-        lacking.sessionEnded(new ApplyContext(2, 1, 1, 2, 1, event -> {}, Levels.REVISED_RULES), 2);
-        lacking.sessionEnded(new ApplyContext(3, 1, 1, 3, 2, event -> {}, Levels.REVISED_RULES), 3);
-
-        all.restore(snapshot(lacking));
-        assertThat(told(all)).containsExactly("123", "123", "3");
-    }
-
-    @Test
     void entriesOfTheEarlierLevelHaveTheirEarlierEffect() {
         all.sessionEnded(at(Levels.SESSIONS, 1), 1);
         useSecond(at(Levels.SESSIONS, 1));

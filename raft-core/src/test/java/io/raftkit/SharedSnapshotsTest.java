@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkit.fixtures.Holder;
 import io.raftkit.fixtures.Text;
 import io.raftkit.machines.AbsentMachines;
+import io.raftkit.machines.Blocks;
 import io.raftkit.machines.MachinePrefix;
 import io.raftkit.model.Bytes;
 import io.raftkit.shapes.SnapshotScope;
@@ -17,6 +18,7 @@ import io.raftkit.typed.Protocol;
 import io.raftkit.typed.Since;
 import io.raftkit.typed.SnapshotVersion;
 import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -164,55 +166,100 @@ class SharedSnapshotsTest {
         StateMachines all = three(Text::new);
         write(all, "b", "two");
         write(all, "c", LARGE);
-        StateMachines lacking = restored(StateMachines.of("a", new Text()), all);
-        write(lacking, "b", "missed");
-        StateMachines removing = restored(StateMachines.of("a", new Text()).removed("b"), lacking);
+        StateMachines lacking = StateMachines.of("a", new Text()).and("c", new Text());
+
+        assertThatThrownBy(() -> restored(lacking, all)).hasMessageContaining("has the state machine b");
+        StateMachines removing = restored(lacking.removed("b"), all);
         write(removing, "b", "skipped");
 
         assertThat(read(restored(three(Text::new), removing), "b", "c")).containsExactly("", LARGE);
         assertThatThrownBy(() -> all.removed("b")).hasMessageContaining("b is removed");
     }
 
-    @Test
-    void aStateMachineThatHasMissedTooMuchReturnsOnlyIfTheLossIsAccepted() throws IOException {
-        StateMachines lacking = StateMachines.of("a", new Text());
-        List.of("kept", "x".repeat(16 << 20), "after the gap").forEach(text -> write(lacking, "b", text));
-        StateMachines restarted = restored(StateMachines.of("a", new Text()), lacking);
-
-        assertThatThrownBy(() -> restored(three(Text::new), restarted))
-                .hasMessageContainingAll("without the state machine b", "restoredByName()");
-        assertThat(read(restored(three(Text::new).restoredByName(), restarted), "b"))
-                .containsExactly("kept");
+    /** The snapshot of a server without b, whose state is of version 1, and has missed a command and a session's end. */
+    private static InputStream withAbsentB(String state, long firstLost) throws IOException {
+        ByteArrayOutputStream written = new ByteArrayOutputStream();
+        DataOutputStream target = new DataOutputStream(written);
+        target.writeLong(MachinePrefix.MARK);
+        target.writeInt(3);
+        target.writeUTF("a");
+        Blocks.write(part -> {}, target);
+        target.writeUTF(AbsentMachines.MISSED.name());
+        Blocks.write(
+                part -> {
+                    DataOutputStream missed = new DataOutputStream(part);
+                    missed.writeBoolean(true);
+                    missed.writeInt(1);
+                    missed.writeUTF("b");
+                    missed.writeInt(1);
+                    missed.writeLong(firstLost);
+                    missed.writeInt(2);
+                    byte[] context = new byte[4 * Long.BYTES + 2 * Integer.BYTES + 1];
+                    missed.write(context);
+                    missed.writeInt("missed".length());
+                    missed.writeBytes("missed");
+                    missed.write(context);
+                    missed.writeInt(-1);
+                },
+                target);
+        target.writeUTF("b");
+        Blocks.write(Bytes.utf8(state)::writeTo, target);
+        return Bytes.wrap(written.toByteArray()).asInputStream();
     }
 
     @Test
-    void commandsThatNoMemberHasAppliedStayWithoutEffect() throws IOException {
+    void anAbsentStateMachineReturnsWithItsMissedCommandsOrIsDeclaredRemoved() throws IOException {
+        StateMachines all = three(() -> new Text() {
+            @Override
+            public void sessionEnded(ApplyContext context, long session) {
+                replace(text() + ", ended");
+            }
+        });
         StateMachines lacking = StateMachines.of("a", new Text());
-        write(lacking, "b", "too early");
+
+        all.restore(withAbsentB("kept, ", 0));
+        lacking.removed("b").restore(withAbsentB("kept, ", 0));
+
+        assertThat(read(all, "b")).containsExactly("kept, missed, ended");
+        assertThatThrownBy(() -> lacking.restore(withAbsentB("", 0))).hasMessageContaining("has the state machine b");
+    }
+
+    @Test
+    void aStateMachineThatHasMissedTooMuchReturnsOnlyIfTheLossIsAccepted() throws IOException {
+        StateMachines accepting = three(Text::new).restoredByName();
+
+        assertThatThrownBy(() -> three(Text::new).restore(withAbsentB("", 7)))
+                .hasMessageContainingAll("without the state machine b", "from 7 on", "restoredByName()");
+        accepting.restore(withAbsentB("", 7));
+        assertThat(read(accepting, "b")).containsExactly("missed");
+    }
+
+    @Test
+    void aSkippedCommandPreventsCapturesUnlessNoStateMachineCanHaveItsName() throws IOException {
+        StateMachines lacking = StateMachines.of("a", new Text());
         byte[] nameless =
                 ByteBuffer.allocate(Long.BYTES + 1).putLong(MachinePrefix.MARK).array();
         lacking.apply(new ApplyContext(1, 1, 1), Bytes.wrap(nameless));
-        write(lacking, AbsentMachines.MISSED.name(), "reserved");
+        assertThat(snapshot(lacking)).isEmpty();
 
-        StateMachines both = restored(StateMachines.of("a", new Text()).and("b", new Text(), 2), lacking);
-        assertThat(read(both, "b")).containsExactly("");
-        assertThat(snapshot(both)).isEmpty();
+        write(lacking, "b", "skipped");
+
+        assertThatThrownBy(lacking::capture).hasMessageContaining("has the state machine b");
+        assertThat(snapshot(restored(lacking, new Text()))).isEmpty();
     }
 
     @Test
-    void aCarriedStateIsRestoredUnderTheVersionThatWroteIt() throws IOException {
+    void anAbsentStateIsRestoredUnderTheVersionThatWroteIt() throws IOException {
         StateMachines all = three(() -> new Text() {
             @Override
             public void restore(InputStream source) {
                 replace("v" + Objects.requireNonNull(SnapshotScope.current()).versionInForce());
             }
         });
-        write(all, "b", "two");
-        StateMachines lacking =
-                new SnapshotScope(1, 2, Map.of()).run(() -> restored(StateMachines.of("a", new Text()), all));
 
-        new SnapshotScope(2, 2, Map.of()).run(() -> restored(all, lacking));
-        assertThat(read(all, "a", "b")).containsExactly("v2", "v1");
+        new SnapshotScope(2, 2, Map.of()).restore(all, withAbsentB("", 0));
+
+        assertThat(read(all, "a", "b")).containsExactly("v2", "v1missed");
     }
 
     @Test
@@ -239,14 +286,8 @@ class SharedSnapshotsTest {
         };
         StateMachines both = StateMachines.of("a", new Text())
                 .and("b", new Protocol<>(Codec.TEXT, Codec.TEXT, Codec.TEXT).stateMachine(holder));
-        StateMachines lacking = StateMachines.of("a", new Text());
-        write(lacking, "b", "missed");
 
-        new SnapshotScope(1, 2, Map.of()).run(() -> restored(both, lacking));
-        assertThat(holder.get()).isEqualTo(new Limits(1, 100));
-        new SnapshotScope(1, 2, Map.of()).run(() -> restored(lacking, both));
-        write(lacking, "b", "missed");
-        new SnapshotScope(2, 2, Map.of()).run(() -> restored(both, lacking));
+        new SnapshotScope(2, 2, Map.of()).restore(both, withAbsentB("{\"count\":1}", 0));
         assertThat(holder.get()).isEqualTo(new Limits(2, 100));
         new SnapshotScope(2, 2, Map.of()).run(() -> restored(both, StateMachines.of("a", new Text())));
         assertThat(holder.get()).isEqualTo(new Limits(0, 100));

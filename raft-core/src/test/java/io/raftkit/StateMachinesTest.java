@@ -186,7 +186,7 @@ class StateMachinesTest {
         write(session("stock"), "c");
 
         for (String id : IDS) {
-            upgrade(id, () -> StateMachines.of("orders", new Text()), 0);
+            upgrade(id, () -> StateMachines.of("orders", new Text()).removed("stock"), 1);
         }
 
         assertThat(read("n1", "orders")).isEqualTo("a");

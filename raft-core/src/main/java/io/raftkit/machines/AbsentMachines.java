@@ -1,209 +1,97 @@
 package io.raftkit.machines;
 
-import io.raftkit.machines.AbsentMachine.Missed;
 import io.raftkit.model.Bytes;
-import io.raftkit.model.Endpoint;
-import io.raftkit.model.Levels;
-import io.raftkit.model.Risk;
-import io.raftkit.phrases.Log;
 import io.raftkit.shapes.SnapshotScope;
-import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine.ApplyContext;
-import io.raftkit.spi.StateMachine.Capture;
 import io.raftkit.spi.StateMachine.Checked;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Collections;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machines that the log or a snapshot has, and this server lacks. The server must not fail because of them,
- * because earlier releases removed a state machine by leaving it out. Instead, the server carries their states and
- * missed entries from snapshot to snapshot, and a server that has the state machine applies those entries when it
- * restores such a snapshot. Used on the apply loop.
+ * The part {@link #MISSED} of a snapshot. Up to release 0.10.0, a server could run without some of the state machines,
+ * and stored their last states with the entries that they had missed since.
+ *
+ * @param isShared whether the snapshot would have had several parts even without the absent state machines
  */
-public final class AbsentMachines implements RiskSource {
-    /**
-     * The name of the snapshot part that holds the entries which absent state machines have missed.
-     */
+public record AbsentMachines(boolean isShared, Map<MachinePrefix, Absence> byName) {
     public static final MachinePrefix MISSED = MachinePrefix.of("io.raftkit.missed");
 
-    private static final Log LOG = Log.of(AbsentMachines.class);
-    private static final long MAX_MISSED_BYTES = 16 << 20;
+    /** For a snapshot without that part. */
+    public static final AbsentMachines NONE = new AbsentMachines(true, Map.of());
+
+    private static final int NO_COMMAND = -1;
+
+    /** A command without its {@link MachinePrefix} or, if that is null, the end of the context's session. */
+    public record Missed(ApplyContext context, @Nullable Bytes command) {}
 
     /**
-     * Limits the tracked names. If a wrapper hides {@code StateMachines}, names are not validated, and clients can put
-     * any name into the log.
-     */
-    private static final int MAX_NAMES = 256;
-
-    private final Predicate<MachinePrefix> isRemoved;
-    private final Map<MachinePrefix, AbsentMachine> parts = new LinkedHashMap<>();
-    private volatile List<Risk> risks = List.of();
-    private volatile boolean areNamesChecked;
-
-    public AbsentMachines(Predicate<MachinePrefix> isRemoved) {
-        this.isRemoved = isRemoved;
-    }
-
-    public boolean isEmpty() {
-        return parts.isEmpty();
-    }
-
-    List<String> names() {
-        return parts.keySet().stream().map(MachinePrefix::name).toList();
-    }
-
-    /** Whether this state machine is tracked as absent, or was declared with {@code StateMachines.removed}. */
-    public boolean knows(MachinePrefix address) {
-        return parts.containsKey(address) || isRemoved.test(address);
-    }
-
-    boolean isRemoved(MachinePrefix address) {
-        return isRemoved.test(address);
-    }
-
-    void namesAreChecked() {
-        areNamesChecked = true;
-    }
-
-    /**
-     * Whether the command is known to take effect on other members, because the member that accepted it verified that
-     * its state machine is active.
-     */
-    public boolean countsElsewhere(ApplyContext context) {
-        return context.features() >= Levels.SHAPES && (areNamesChecked || context.checked() != Checked.NO);
-    }
-
-    /** Keeps a command for a state machine that this server lacks. */
-    public void missCommand(ApplyContext context, MachinePrefix address, Bytes command) {
-        if (!knows(address) && parts.size() < MAX_NAMES && address.isValid() && !address.equals(MISSED)) {
-            parts.put(MachinePrefix.of(address.name()), new AbsentMachine(context.applicationVersion()));
-            report();
-        }
-        AbsentMachine part = parts.get(address);
-        if (part != null) {
-            miss(part, context, address.contentOf(command));
-        }
-    }
-
-    /** Records a session end for each absent state machine. */
-    public void missSessionEnd(ApplyContext context) {
-        parts.values().forEach(part -> miss(part, context, null));
-    }
-
-    private void miss(AbsentMachine part, ApplyContext context, @Nullable Bytes command) {
-        long lost = part.firstLost();
-        long used =
-                parts.values().stream().mapToLong(AbsentMachine::missedBytes).sum();
-        part.add(Missed.copyOf(context, command), MAX_MISSED_BYTES - used);
-        if (part.firstLost() != lost) {
-            report();
-        }
-    }
-
-    /**
-     * Captures the snapshot parts for the absent state machines: {@link #MISSED}, and then each state under its own
-     * name.
+     * The entries that one state machine has missed.
      *
-     * @param isShared whether the snapshot would use the multi-machine format even without the absent state machines
+     * @param version the application version that has written its last state
+     * @param firstLost the index from which the entries were not kept; 0 if all were
      */
-    public Map<MachinePrefix, Capture> capture(boolean isShared) {
-        if (parts.isEmpty()) {
-            return Map.of();
+    public record Absence(int version, long firstLost, List<Missed> entries) {
+        /** Replays the entries outside the {@link SnapshotScope}, so that they are applied as on the other members. */
+        public void replay(Consumer<Missed> applier) {
+            SnapshotScope.outside(() -> {
+                entries.forEach(applier);
+                return this;
+            });
         }
-        Map<MachinePrefix, Capture> missed = new LinkedHashMap<>();
-        parts.forEach((address, part) -> missed.put(address, part.captureMissed()));
-        Map<MachinePrefix, Capture> all = new LinkedHashMap<>();
-        all.put(MISSED, stream -> {
-            DataOutputStream target = new DataOutputStream(stream);
-            target.writeBoolean(isShared);
-            target.writeInt(missed.size());
-            for (Map.Entry<MachinePrefix, Capture> each : missed.entrySet()) {
-                target.writeUTF(each.getKey().name());
-                each.getValue().writeTo(target);
-            }
-        });
-        parts.forEach((address, part) -> part.captureState().ifPresent(state -> all.put(address, state)));
-        return Collections.unmodifiableMap(all);
     }
 
-    /** Forgets all absent state machines. Called before a snapshot is restored. */
-    public void clear() {
-        parts.clear();
-    }
-
-    /** Reads the part {@link #MISSED}, and returns the flag {@code isShared} that {@link #capture} stored in it. */
-    public boolean restoreMissed(DataInputStream source) throws IOException {
+    public static AbsentMachines read(DataInputStream source) throws IOException {
         boolean isShared = source.readBoolean();
-        for (int left = source.readInt(); left > 0; left--) {
-            parts.put(MachinePrefix.of(source.readUTF()), AbsentMachine.read(source));
+        Map<MachinePrefix, Absence> byName = new LinkedHashMap<>();
+        for (int machines = source.readInt(); machines > 0; machines--) {
+            MachinePrefix name = MachinePrefix.of(source.readUTF());
+            Absence absence = new Absence(source.readInt(), source.readLong(), new ArrayList<>());
+            for (int left = source.readInt(); left > 0; left--) {
+                absence.entries().add(readEntry(source));
+            }
+            byName.put(name, absence);
         }
-        return isShared;
+        return new AbsentMachines(isShared, byName);
     }
 
-    /** Restores a state machine of this server, which the writer of the snapshot may have lacked. */
+    /** Never {@link Checked#BY_EARLIER_VERSION}: a version that lacks a field of the command must not apply it. */
+    private static Missed readEntry(DataInputStream source) throws IOException {
+        ApplyContext context = new ApplyContext(
+                source.readLong(),
+                source.readLong(),
+                source.readLong(),
+                source.readLong(),
+                source.readInt(),
+                event -> {},
+                source.readInt(),
+                source.readBoolean() ? Checked.YES : Checked.NO);
+        int length = source.readInt();
+        if (length == NO_COMMAND) {
+            return new Missed(context, null);
+        }
+        byte[] command = source.readNBytes(Math.max(0, length));
+        if (command.length != length) {
+            throw new EOFException("the snapshot is damaged: a command of " + length + " bytes cannot be read");
+        }
+        return new Missed(context, Bytes.wrap(command));
+    }
+
+    /** Restores a state under the application version that wrote it, which may precede that of the snapshot. */
     public void restore(NamedMachine part, InputStream state) throws IOException {
-        AbsentMachine carried = parts.get(part.address());
-        if (carried == null) {
+        SnapshotScope scope = SnapshotScope.current();
+        Absence absence = byName.get(part.address());
+        if (scope == null || absence == null) {
             part.toChange().restore(state);
         } else {
-            carried.restore(part.toChange(), state);
+            new SnapshotScope(absence.version(), scope.ownVersion(), scope.recorded()).restore(part.toChange(), state);
         }
-    }
-
-    /** Keeps the state of a state machine that this server lacks, unless it was declared as removed. */
-    public void keep(MachinePrefix address, InputStream state) throws IOException {
-        if (isRemoved.test(address)) {
-            LOG.warn("the snapshot has a state machine {}, which is removed: its state is dropped", address.name());
-            return;
-        }
-        SnapshotScope scope = SnapshotScope.current();
-        parts.computeIfAbsent(address, any -> new AbsentMachine(scope == null ? 0 : scope.versionInForce()))
-                .keepState(state);
-    }
-
-    /**
-     * Removes and returns the missed entries for a state machine that this server has. Returns null unless the server
-     * that wrote the snapshot lacked that state machine.
-     */
-    public @Nullable AbsentMachine take(MachinePrefix address) {
-        return parts.remove(address);
-    }
-
-    /** Called after a snapshot is restored. Drops the removed state machines, and reports the absent ones as risks. */
-    public void restored() {
-        parts.keySet().removeIf(isRemoved);
-        report();
-    }
-
-    private void report() {
-        List<Risk> present = parts.entrySet().stream()
-                .map(each -> risk(each.getKey().name(), each.getValue().firstLost()))
-                .toList();
-        present.stream().filter(risk -> !risks.contains(risk)).forEach(risk -> LOG.warn("{}", risk.description()));
-        risks = present;
-    }
-
-    private static Risk risk(String name, long firstLost) {
-        String kept = firstLost == 0
-                ? ": start the server with it again"
-                : " only up to entry " + (firstLost - 1) + ": replace this member by one that has it";
-        return new Risk(
-                Risk.Kind.SETUP,
-                "this server lacks the state machine " + Endpoint.printable(name) + ", and keeps its state" + kept
-                        + ", or drop that state with StateMachines.removed(name) (in the Spring Boot starter:"
-                        + " raftkit.coordination.replicate-bean=false)");
-    }
-
-    @Override
-    public List<Risk> risks() {
-        return risks;
     }
 }

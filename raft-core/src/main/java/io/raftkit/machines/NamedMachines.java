@@ -1,6 +1,7 @@
 package io.raftkit.machines;
 
 import io.raftkit.model.Risk;
+import io.raftkit.shapes.SnapshotScope;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
 import java.util.AbstractList;
@@ -8,20 +9,26 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** The state machines that {@code StateMachines} wraps. A node finds this list through {@link MachineStack}. */
 public final class NamedMachines extends AbstractList<StateMachine> implements RiskSource {
     private final StateMachine owner;
     private final List<NamedMachine> parts;
     private final Runnable share;
-    private final AbsentMachines absent;
+    private final UnknownNames unknown;
+    private final boolean isRestoredByName;
 
-    public NamedMachines(StateMachine owner, Collection<NamedMachine> parts, Runnable share, AbsentMachines absent) {
+    public NamedMachines(
+            StateMachine owner,
+            Collection<NamedMachine> parts,
+            Runnable share,
+            UnknownNames unknown,
+            boolean isRestoredByName) {
         this.owner = owner;
         this.parts = List.copyOf(parts);
         this.share = share;
-        this.absent = absent;
+        this.unknown = unknown;
+        this.isRestoredByName = isRestoredByName;
     }
 
     /**
@@ -39,6 +46,11 @@ public final class NamedMachines extends AbstractList<StateMachine> implements R
      */
     boolean belongTo(StateMachine machine) {
         return owner.equals(machine);
+    }
+
+    /** A snapshot omits a state machine that is not active yet, because the server lacks it after a rollback. */
+    public static boolean isCaptured(NamedMachine part) {
+        return SnapshotScope.current() == null || part.isInForceAtSnapshot();
     }
 
     List<NamedMachine> parts() {
@@ -70,19 +82,14 @@ public final class NamedMachines extends AbstractList<StateMachine> implements R
                 .toList();
     }
 
-    /** The names that the log or a snapshot has, and this server lacks. Call it on the apply loop. */
-    public List<String> absentNames() {
-        return absent.names();
-    }
-
     /** Whether the application has declared that the state machine with this name is gone. */
     public boolean isRemoved(String name) {
-        return absent.isRemoved(MachinePrefix.of(name));
+        return unknown.isRemoved(MachinePrefix.of(name));
     }
 
-    /** Whether the application accepts other names and another order. Every name then counts as removed. */
+    /** Whether the application accepts another first state machine. */
     public boolean isRestoredByName() {
-        return absent.isRemoved(parts.getFirst().address());
+        return isRestoredByName;
     }
 
     /**
@@ -90,7 +97,7 @@ public final class NamedMachines extends AbstractList<StateMachine> implements R
      * reaches the log.
      */
     void namesAreChecked() {
-        absent.namesAreChecked();
+        unknown.areChecked();
     }
 
     boolean hasInForce(MachinePrefix address, int applicationVersion) {
@@ -109,8 +116,6 @@ public final class NamedMachines extends AbstractList<StateMachine> implements R
 
     @Override
     public List<Risk> risks() {
-        return Stream.concat(parts.stream(), Stream.of(absent))
-                .flatMap(part -> part.risks().stream())
-                .toList();
+        return parts.stream().flatMap(part -> part.risks().stream()).toList();
     }
 }

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * state machine wrappers written by applications would not forward extra arguments.
  *
  * <p>Set by {@code ReplicatedState} and {@code StateHasher}, with a scope from {@code LocalSchemas}.
- * {@code AbsentMachine} replaces it to restore a state of an earlier version; {@code AbsentMachine} and
- * {@code NamedMachine} also suspend it. Read by those two, and by {@code AbsentMachines}, {@code SnapshotVersion},
+ * {@code AbsentMachines} replaces it to restore a state of an earlier version; {@code AbsentMachines} and
+ * {@code NamedMachine} also suspend it. Read by those two, and by {@code NamedMachines}, {@code SnapshotVersion},
  * {@code DeclaredStateMachine}, {@code MappedCodec} and {@code OmittedFields}.
  *
  * @param versionInForce the active application version at the snapshot's last entry

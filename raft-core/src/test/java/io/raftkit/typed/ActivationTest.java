@@ -266,7 +266,7 @@ class ActivationTest extends DepositVersions {
     }
 
     @Test
-    void refusalOfAnUndoneFieldNamesTheVersionThatStarts() {
+    void undoneFieldIsRefusedAlsoOnASingleNode() {
         ids = List.of("n1");
         beginWithSum();
         var original = settings;
@@ -275,10 +275,6 @@ class ActivationTest extends DepositVersions {
         propose("n1", PLAIN, new Plain.Deposit(1));
         settings = original;
 
-        assertThatThrownBy(() -> restart("n1", PLAIN, 1))
-                .hasMessageContainingAll("Sum.count", "applicationVersion, such as 2", "delete the data directory");
-
-        startAll(PLAIN, 2);
-        assertAllHave(2);
+        assertThatThrownBy(() -> restart("n1", PLAIN, 2)).hasMessageContainingAll("Sum.count", "@JsonIgnoreProperties");
     }
 }

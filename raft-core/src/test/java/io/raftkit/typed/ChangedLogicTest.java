@@ -135,10 +135,10 @@ class ChangedLogicTest extends DepositVersions {
         for (String id : List.of("n3", "n2")) {
             cluster.stop(id);
             propose("n1", TIP, new WithTip.Deposit(10, 1));
-            start(id, PLAIN, 2);
+            start(id, REDUCED, 2);
             propose("n1", TIP, new WithTip.Deposit(10, 1));
         }
-        restart("n1", PLAIN, 2);
+        restart("n1", REDUCED, 2);
 
         assertAllHave(50);
         assertThat(stateRequests).isZero();
@@ -150,7 +150,7 @@ class ChangedLogicTest extends DepositVersions {
         ids = List.of("n1");
         begin(TIP, new WithTip.Deposit(10, 1));
 
-        roll(PLAIN, 2);
+        roll(REDUCED, 2);
 
         assertThat(store("n1").latest()).isPresent();
     }

@@ -169,7 +169,7 @@ class ChangedStateTest {
     }
 
     @Test
-    void movedAndMergedFieldsAreConflicts() {
+    void movedFieldIsLostAndMergedFieldsAreAConflict() {
         record Empty() {}
         record Before(First one, Empty other) {}
         record Moved(Empty one, First other) {}
@@ -178,7 +178,7 @@ class ChangedStateTest {
 
         assertThat(type(new Holder<>(new Moved(null, null)))
                         .changesSince(type(new Holder<>(new Before(null, null))).shape()))
-                .anyMatch(change -> change.kind() == Change.Kind.CONFLICT);
+                .contains(new Change(Change.Kind.LOST_FIELD, "the field Empty.count"));
         assertThat(type(new Holder<>(new Merged(0)))
                         .changesSince(type(new Holder<>(new Two(0, 0))).shape()))
                 .anyMatch(change -> change.kind() == Change.Kind.CONFLICT);

@@ -3,6 +3,7 @@ package io.raftkit.typed;
 import static io.raftkit.fixtures.VirtualCluster.ELECTION_TIMEOUT;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.core.Version;
 import io.raftkit.RaftNode;
 
@@ -14,6 +15,11 @@ abstract class DepositVersions extends Deployments {
 
     sealed interface WithFee {
         record Deposit(long amount, long fee) implements WithFee {}
+    }
+
+    sealed interface Reduced {
+        @JsonIgnoreProperties({"fee", "tip"})
+        record Deposit(long amount) implements Reduced {}
     }
 
     sealed interface Marked {
@@ -39,6 +45,7 @@ abstract class DepositVersions extends Deployments {
     }
 
     static final Version<Plain> PLAIN = new Version<>(Plain.class, each -> ((Plain.Deposit) each).amount());
+    static final Version<Reduced> REDUCED = new Version<>(Reduced.class, each -> ((Reduced.Deposit) each).amount());
     static final Version<WithFee> FEE =
             new Version<>(WithFee.class, each -> ((WithFee.Deposit) each).amount() - ((WithFee.Deposit) each).fee());
     static final Version<Marked> FEE_SINCE =

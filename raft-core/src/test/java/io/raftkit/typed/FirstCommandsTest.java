@@ -112,7 +112,7 @@ class FirstCommandsTest extends DepositVersions {
         features = levelBefore;
         begin(TIP, new WithTip.Deposit(100, 10));
         features = Levels.NEWEST;
-        roll(PLAIN, 2);
+        roll(REDUCED, 2);
         settings = builder -> builder.transport(cluster.losing("n4", Message.RequestState.class::isInstance));
 
         RaftNode node = start("n4", GIFT, 2);

@@ -244,18 +244,11 @@ class JsonShapeTest {
     }
 
     @Test
-    void fieldThatMovesIntoANestedRecordIsAConflict() {
+    void fieldThatMovesIntoANestedRecordIsLost() {
         record Before(int amount, Shorter details) {}
         record After(Deposit details) {}
-        record Unrelated<A, B>(A one, B other) {}
 
         assertThat(kinds(described(JsonCodec.of(Before.class)), JsonCodec.of(After.class)))
-                .contains(CONFLICT);
-        assertThat(kinds(described(JsonCodec.of(After.class)), JsonCodec.of(Before.class)))
-                .contains(CONFLICT);
-        assertThat(kinds(
-                        described(JsonCodec.of(new GenericType<Unrelated<Deposit, Shorter>>() {})),
-                        JsonCodec.of(new GenericType<Unrelated<Shorter, Deposit>>() {})))
                 .containsOnly(LOST_FIELD, ADDITION);
     }
 }

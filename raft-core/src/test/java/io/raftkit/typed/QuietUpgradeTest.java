@@ -53,14 +53,14 @@ class QuietUpgradeTest {
         for (String id : Deployments.IDS) {
             assertQuietAt(1);
             hosts.host(id).close();
-            start(id, DepositVersions.PLAIN, 2, holds);
+            start(id, DepositVersions.REDUCED, 2, holds);
         }
         if (holds) {
             assertQuietAt(1);
             GROUPS.forEach(group -> hosts.result(hosts.node("n2", group).confirmVersion(2)));
         }
         assertQuietAt(2);
-        start("n4", DepositVersions.PLAIN, 2, holds);
+        start("n4", DepositVersions.REDUCED, 2, holds);
         hosts.result(hosts.host("n1").move(GroupId.of("g0"), VirtualHosts.endpoint("n4")));
 
         assertQuietAt(2);

@@ -144,12 +144,30 @@ class RecordedShapesTest extends DepositVersions {
         assertAllHave(7);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void missingFieldRefusesTheStart(int declared) {
+        begin(FEE, new WithFee.Deposit(100, 10));
+
+        assertThatThrownBy(() -> restart("n3", PLAIN, declared))
+                .hasMessageContainingAll("lacks the field Deposit.fee", "@JsonIgnoreProperties");
+    }
+
+    @Test
+    void aliasIsDroppedWithoutADeclaration() {
+        begin(ALIASED, new Aliased.Deposit(100));
+
+        roll(RENAMED, 2);
+
+        assertAllHave(100);
+    }
+
     @Test
     void membersBehindARemovedFieldGetASnapshot() {
         begin(FEE, new WithFee.Deposit(100, 10));
 
-        roll(PLAIN, 2);
-        join(PLAIN, 2);
+        roll(REDUCED, 2);
+        join(REDUCED, 2);
 
         assertAllHave(90);
         assertThat(balance("n4")).isEqualTo(90);
@@ -158,7 +176,7 @@ class RecordedShapesTest extends DepositVersions {
     @Test
     void newMemberSkipsARemovalAndAnAdditionThatTogetherLookLikeARename() {
         begin(FEE, new WithFee.Deposit(100, 10));
-        roll(PLAIN, 2);
+        roll(REDUCED, 2);
         roll(TIP, 3);
 
         join(TIP, 3);
@@ -172,7 +190,7 @@ class RecordedShapesTest extends DepositVersions {
         ids = IDS.subList(0, members);
         begin(TIP, new WithTip.Deposit(100, 10));
 
-        restartAll(PLAIN, 2);
+        restartAll(REDUCED, 2);
         restartAll(PLAIN, 3);
 
         awaitVersion(3);
@@ -185,7 +203,7 @@ class RecordedShapesTest extends DepositVersions {
         begin(FEE, new WithFee.Deposit(100, 10));
 
         roll(FEE, 2);
-        roll(PLAIN, 3);
+        roll(REDUCED, 3);
 
         assertAllHave(90);
     }
@@ -198,11 +216,11 @@ class RecordedShapesTest extends DepositVersions {
         roll(FEE, 2);
         settings = builder -> builder;
 
-        assertStopped(restart("n1", PLAIN, 3), "fee");
+        assertStopped(restart("n1", REDUCED, 3), "fee");
 
         roll(FEE, 2);
         cluster.get(cluster.node("n1").snapshot());
-        roll(PLAIN, 3);
+        roll(REDUCED, 3);
         assertAllHave(90);
     }
 

@@ -2,6 +2,7 @@ package io.raftkit.typed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.raftkit.model.Levels;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
@@ -31,6 +32,7 @@ class RemovedFeatureTest extends Deployments {
 
     record Full(long sold, List<String> waiting) {}
 
+    @JsonIgnoreProperties("waiting")
     record Reduced(long sold) {}
 
     private static final Version<WithList> WITH_LIST = new Version<>(WithList.class, any -> 0);

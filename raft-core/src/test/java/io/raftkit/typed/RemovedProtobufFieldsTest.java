@@ -52,12 +52,14 @@ class RemovedProtobufFieldsTest extends Deployments {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, true, false", "2, true, false", "2, true, true", "2, false, false", "2, false, true"})
-    void onlyMemberReplaysAFieldThatWasOutsideTheOneof(int declared, boolean isReserved, boolean savesCheckpoint) {
+    @CsvSource({"1, false", "2, false", "2, true"})
+    void onlyMemberReplaysAFieldThatWasOutsideTheOneof(int declared, boolean savesCheckpoint) {
         beginAlone(PLAIN, savesCheckpoint);
         pay("n1", hex("0801 1001 2202 1801")); // the field is in a nested message
 
-        restart("n1", version(isReserved ? RESERVED : ""), declared);
+        assertThatThrownBy(() -> restart("n1", version(""), declared)).hasMessageContainingAll("Pay.hint", "reserved");
+        start("n1", version(RESERVED), declared);
+        cluster.awaitLeaderOtherThan("none");
 
         assertAllHave(101);
     }

@@ -64,6 +64,8 @@ class StateRolloutTest {
     }
 
     private static final Build<Sum> SUM = new Build<>(new Sum(0), (old, version) -> new Sum(old.total() + 1));
+    private static final Build<Ignoring> IGNORING =
+            new Build<>(new Ignoring(0), (old, version) -> new Ignoring(old.total() + 1));
     private static final Build<Counted> COUNTED = countingFrom(0);
 
     @AutoClose
@@ -113,15 +115,38 @@ class StateRolloutTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void missingFieldRefusesTheStartUntilItsRemovalIsDeclared(int version) {
+        begin(COUNTED);
+
+        assertThatThrownBy(() -> restart("n3", SUM, version))
+                .hasMessageContainingAll("lacks the field Sum.count", "@JsonIgnoreProperties");
+
+        start("n3", IGNORING, version);
+        List.of("n1", "n2").forEach(id -> restart(id, IGNORING, version));
+        cluster.get(cluster.node("n3").snapshot());
+        restart("n3", SUM, 3); // the active version no longer has the field
+        assertState("n3", new Sum(1));
+    }
+
     @Test
-    void removedFieldSurvivesARollback() {
+    void newMemberStopsWithoutAFieldOfTheActiveVersion() {
+        begin(COUNTED);
+
+        assertThat(start("n4", SUM, 2).failure().orElseThrow()).hasMessageContaining("lacks the field Sum.count");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void removedFieldSurvivesARollback(int version) {
         begin(COUNTED);
         settings = builder -> builder.holdVersion(true).snapshotPolicy(since -> true);
-        ids.forEach(id -> restart(id, SUM, 2));
+        ids.forEach(id -> restart(id, IGNORING, version));
         propose();
 
         assertThatThrownBy(() -> cluster.get(cluster.node("n1").administration().backup()))
-                .hasMessageContainingAll("Sum.count", "comes into force", "@JsonIgnoreProperties");
+                .hasMessageContainingAll("Ignoring.count", "which a rollback needs");
         ids.forEach(id -> restart(id, COUNTED, 1));
         ids.forEach(id -> assertState(id, new Counted(2, 2)));
     }
@@ -133,14 +158,14 @@ class StateRolloutTest {
         propose();
         cluster.await(() -> !cluster.node("n3").health().isReady());
         cluster.get(cluster.node("n3").snapshot());
-        List.of("n3", "n2", "n1").forEach(id -> restart(id, SUM, 2));
+        List.of("n3", "n2", "n1").forEach(id -> restart(id, IGNORING, 2));
         assertThat(cluster.node("n3").health().reason()).contains("back to the active version", "--from");
 
         restart("n1", COUNTED, 1);
         cluster.get(cluster.node("n3").rebuildState(NodeId.of("n1")));
-        restart("n1", SUM, 2);
+        restart("n1", IGNORING, 2);
 
-        ids.forEach(id -> assertState(id, new Sum(2)));
+        ids.forEach(id -> assertState(id, new Ignoring(2)));
         assertThat(cluster.leader().status().configuration().levels().application())
                 .isEqualTo(2);
     }
@@ -174,14 +199,6 @@ class StateRolloutTest {
         assertState("n1", new Counted(2, 1));
     }
 
-    @Test
-    void ignoredFieldMayGoAtOnce() {
-        begin(COUNTED);
-        RaftNode node = restart("n3", new Build<>(new Ignoring(0), (old, version) -> old), 2);
-
-        assertThat(cluster.get(node.snapshot()).index()).isPositive();
-    }
-
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void membersCatchUpWithoutNewSnapshotsWhichResumeWithTheVersion(boolean hasSnapshots) {
@@ -195,16 +212,16 @@ class StateRolloutTest {
                 taken.add(snapshot);
             }
         });
-        ids.forEach(id -> restart(id, SUM, 3));
+        ids.forEach(id -> restart(id, IGNORING, 3));
         cluster.awaitLeaderOtherThan("n3");
         cluster.stop("n3");
         propose();
-        start("n3", SUM, 3);
-        start("n4", SUM, 3);
+        start("n3", IGNORING, 3);
+        start("n4", IGNORING, 3);
         if (!hasSnapshots) {
             cluster.pass(ELECTION_TIMEOUT.multipliedBy(18)); // it asks each member for one
         }
-        List.of("n3", "n4").forEach(id -> assertState(id, new Sum(2)));
+        List.of("n3", "n4").forEach(id -> assertState(id, new Ignoring(2)));
         assertThat(taken).isEmpty();
 
         cluster.get(cluster.leader().confirmVersion(3));

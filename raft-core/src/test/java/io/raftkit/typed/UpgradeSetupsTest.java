@@ -163,7 +163,7 @@ class UpgradeSetupsTest extends DepositVersions {
         isOnDisk = true;
         begin(FEE, new WithFee.Deposit(100, 10));
 
-        restartAll(PLAIN, 2);
+        restartAll(REDUCED, 2);
 
         assertAllHave(90);
     }
@@ -188,13 +188,13 @@ class UpgradeSetupsTest extends DepositVersions {
         isOnDisk = onDisk;
         begin(FEE, new WithFee.Deposit(100, 10));
         roll(FEE, 2);
-        roll(PLAIN, 3);
+        roll(REDUCED, 3);
         withoutSource("n4");
 
-        assertStopped(start("n4", PLAIN, 3), "fee");
-        assertStopped(restart("n4", PLAIN, 3), "fee");
+        assertStopped(start("n4", REDUCED, 3), "fee");
+        assertStopped(restart("n4", REDUCED, 3), "fee");
         settings = builder -> builder;
-        restart("n4", PLAIN, 3);
+        restart("n4", REDUCED, 3);
 
         assertThat(balance("n4")).isEqualTo(90);
     }
@@ -202,12 +202,12 @@ class UpgradeSetupsTest extends DepositVersions {
     @Test
     void wipedMemberStaysNewUntilItHasDeclared() {
         begin(FEE, new WithFee.Deposit(100, 10));
-        roll(PLAIN, 2);
+        roll(REDUCED, 2);
         cluster.awaitLeaderOtherThan("n3");
         cluster.stop("n3");
         cluster.wipe("n3");
         withoutSource("n3");
-        RaftNode node = start("n3", PLAIN, 2);
+        RaftNode node = start("n3", REDUCED, 2);
         cluster.pass(ELECTION_TIMEOUT.multipliedBy(5));
         var _ = cluster.leader()
                 .administration()
@@ -217,7 +217,7 @@ class UpgradeSetupsTest extends DepositVersions {
                         .with(Suffrage.LEARNER)));
 
         assertStopped(node, "fee");
-        assertStopped(restart("n3", PLAIN, 2), "fee");
+        assertStopped(restart("n3", REDUCED, 2), "fee");
     }
 
     @Test
@@ -225,21 +225,21 @@ class UpgradeSetupsTest extends DepositVersions {
         begin(PLAIN, new Plain.Deposit(100));
         roll(FEE_SINCE, 2);
         propose("n1", FEE_SINCE, new Marked.Deposit(100, 10));
-        roll(PLAIN, 3);
+        roll(REDUCED, 3);
         withoutSource("n4");
 
-        assertStopped(start("n4", PLAIN, 3), "fee");
+        assertStopped(start("n4", REDUCED, 3), "fee");
     }
 
     @Test
     void clusterWithoutSnapshotsGainsAMemberAfterAnUnusedFieldIsRemoved() {
         settings = builder -> builder.snapshotPolicy(since -> false);
         begin(TIP, new WithTip.Deposit(100, 10));
-        roll(PLAIN, 2);
+        roll(REDUCED, 2);
         settings = builder -> builder.snapshotPolicy(since -> false)
                 .transport(cluster.losing("n4", Message.RequestState.class::isInstance));
 
-        join(PLAIN, 2);
+        join(REDUCED, 2);
 
         assertThat(balance("n4")).isEqualTo(100);
     }
@@ -249,7 +249,7 @@ class UpgradeSetupsTest extends DepositVersions {
         ids = List.of("n1");
         begin(TIP, new WithTip.Deposit(100, 10));
 
-        roll(PLAIN, 2);
+        roll(REDUCED, 2);
         roll(FEE_SINCE, 3);
         roll(FEE_SINCE, 3);
 

@@ -62,7 +62,7 @@ public final class SchemaCheck {
         Declarations last = snapshot == null
                 ? follow(first, latest, LogId.ZERO)
                 : follow(first, snapshot.metadata().configuration(), snapshot.lastIncluded());
-        schemas.requireSameNames(last);
+        schemas.requireNames(last);
         if (!schemas.areKnown()) {
             rollout.start(Declarations.NONE, latest);
             return;

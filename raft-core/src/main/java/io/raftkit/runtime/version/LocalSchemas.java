@@ -109,21 +109,33 @@ public final class LocalSchemas {
     public Optional<MachineNames> unrecordedNames(Declarations declared, Levels levels) {
         return named == null || levels.features() < Levels.SHAPES
                 ? Optional.empty()
-                : declared.names().additionOf(named, levels.application());
+                : declared.names().additionOf(named, declaration.version(), levels.application());
     }
 
-    /** Throws an exception if this application has renamed a state machine, or put another one first. */
-    public void requireSameNames(Declarations declared) {
-        if (named == null) {
-            return;
+    /** Throws an exception if this application has another first state machine than the recorded one. */
+    public void requireSameFirst(Declarations declared) {
+        if (named != null) {
+            namesIn(declared).conflictWith(named).ifPresent(LocalSchemas::refuseNames);
         }
+    }
+
+    /** Like {@link #requireSameFirst}, and throws if a recorded state machine is neither present nor removed. */
+    public void requireNames(Declarations declared) {
+        requireSameFirst(declared);
+        if (named != null) {
+            namesIn(declared).lossWith(named, declaration.version()).ifPresent(LocalSchemas::refuseNames);
+        }
+    }
+
+    private static MachineNames namesIn(Declarations declared) {
         Declaration inForce = declared.inForce();
-        MachineNames recorded = inForce != null && declared.names().equals(MachineNames.NONE)
+        return inForce != null && declared.names().equals(MachineNames.NONE)
                 ? MachineNames.besideSchemas(inForce)
                 : declared.names();
-        recorded.conflictWith(named).ifPresent(conflict -> {
-            throw new InvalidRequestException(conflict + ". Nothing is lost");
-        });
+    }
+
+    private static void refuseNames(String conflict) {
+        throw new InvalidRequestException(conflict + ". Nothing is lost");
     }
 
     /**
@@ -145,19 +157,23 @@ public final class LocalSchemas {
         return changed.isEmpty() ? null : new AdditionCheck(changed, scope(levels, inForce));
     }
 
-    /** Why a snapshot would lose values that the active version may need; null if it would not. */
-    public @Nullable String objectionToSnapshot(Levels levels, @Nullable Declaration inForce) {
-        if (inForce == null || declaration.version() <= levels.application()) {
-            return null;
+    /** Why a snapshot would lose data that the active version may need; null if it would not. */
+    public @Nullable String objectionToSnapshot(Levels levels, Declarations declared) {
+        boolean isAhead = declaration.version() > levels.application();
+        Declaration inForce = declared.inForce();
+        List<String> lost = new ArrayList<>();
+        if (inForce != null && (isAhead || inForce.version() == levels.application())) {
+            lost.addAll(changesOfState(inForce, Change.Kind.IGNORED_FIELD));
+            lost.addAll(changesOfState(inForce, Change.Kind.LOST_FIELD));
         }
-        List<String> lost = changesOfState(inForce, Change.Kind.LOST_FIELD);
+        if (named != null && isAhead) {
+            declared.names().removedBy(named).forEach(name -> lost.add("the state machine " + name));
+        }
         return lost.isEmpty()
                 ? null
-                : "version " + declaration.version() + " drops " + String.join(" and ", lost)
-                        + " from the state, which a rollback to version " + inForce.version() + " may need."
-                        + " Snapshots and backups resume when version " + declaration.version() + " comes into force,"
-                        + " or at once if @JsonIgnoreProperties on the record allows dropping the values."
-                        + " If another member needs a snapshot first, roll this node back meanwhile";
+                : "this build drops " + String.join(" and ", lost) + ", which a rollback needs. Snapshots and backups"
+                        + " resume when all members run this build, and its version " + declaration.version()
+                        + " is active. If another member needs a snapshot first, roll this node back meanwhile";
     }
 
     /** The differences of one kind between this application's state schemas and those in {@code recorded}. */
@@ -192,25 +208,45 @@ public final class LocalSchemas {
                 .toList();
     }
 
-    /**
-     * Why this application would misread a state with the recorded schema. A missing field is a conflict unless the
-     * version was raised, because a newer build may have written that field.
-     */
-    private List<String> conflictsInState(Declaration recorded) {
-        boolean isLater = declaration.version() > recorded.version();
-        return changes(recorded, SchemaProvider::stateType, MachineSchemas::state)
-                .flatMap(change -> switch (change.kind()) {
-                    case CONFLICT -> Stream.of(change.text());
-                    case LOST_FIELD, LOST_VALUE ->
-                        isLater
-                                ? Stream.<String>empty()
-                                : Stream.of("its state lacks " + change.text() + ". If you have removed that, declare a"
-                                        + " higher applicationVersion, such as " + (recorded.version() + 1L)
-                                        + ", or delete the data directory if it holds only test data;"
-                                        + " otherwise start the later build");
-                    case ADDITION, IGNORED_FIELD -> Stream.<String>empty();
-                })
+    /** The fields of the active commands or state that this application neither has nor declares as removed. */
+    private List<String> undeclaredRemovals(
+            Declaration active,
+            Function<SchemaProvider, Optional<Described>> type,
+            Function<MachineSchemas, Bytes> shape) {
+        return changes(active, type, shape)
+                .filter(change -> change.kind() == Change.Kind.LOST_FIELD)
+                .map(change -> "it lacks " + change.text() + ". Keep that field, or start the build that has it. To"
+                        + " drop its values, name it in @JsonIgnoreProperties on its record (protobuf: reserved)")
                 .toList();
+    }
+
+    /** Why this application would misread the commands of the active schemas. */
+    List<String> conflictsInActiveCommands(Declaration active) {
+        List<String> conflicts = new ArrayList<>(conflictsInCommands(active));
+        conflicts.addAll(undeclaredRemovals(active, SchemaProvider::commandType, MachineSchemas::commands));
+        return conflicts;
+    }
+
+    /**
+     * Why this application would misread a state with the recorded schema. A missing type is a conflict unless the
+     * version was raised, because a newer build may have written it.
+     *
+     * @param isActive false for a snapshot: a version that was active since then may have removed a field
+     */
+    private List<String> conflictsInState(Declaration recorded, boolean isActive) {
+        boolean isLater = declaration.version() > recorded.version();
+        List<String> conflicts = new ArrayList<>(changesOfState(recorded, Change.Kind.CONFLICT));
+        if (isActive || !isLater) {
+            conflicts.addAll(undeclaredRemovals(recorded, SchemaProvider::stateType, MachineSchemas::state));
+        }
+        if (!isLater) {
+            changesOfState(recorded, Change.Kind.LOST_VALUE)
+                    .forEach(lost -> conflicts.add("its state lacks " + lost + ". If you have removed that, declare a"
+                            + " higher applicationVersion, such as " + (recorded.version() + 1L)
+                            + ", or delete the data directory if it holds only test data;"
+                            + " otherwise start the later build"));
+        }
+        return conflicts;
     }
 
     private Stream<Change> changes(
@@ -227,17 +263,21 @@ public final class LocalSchemas {
     /** Throws an exception if this application would misread the commands or the state of the active schemas. */
     public void requireCompatibleWith(@Nullable Declaration inForce) {
         if (inForce != null && isComparable(inForce)) {
-            List<String> conflicts = new ArrayList<>(conflictsInCommands(inForce));
-            conflicts.addAll(conflictsInState(inForce));
+            List<String> conflicts = conflictsInActiveCommands(inForce);
+            conflicts.addAll(conflictsInState(inForce, true));
             refuse(conflicts, "the data of version " + inForce.version(), "That version still runs");
         }
     }
 
     /** Throws an exception if this application would misread a snapshot with these schemas. */
     public void requireRestorable(@Nullable Declaration ofSnapshot) {
+        requireRestorable(ofSnapshot, false);
+    }
+
+    void requireRestorable(@Nullable Declaration ofSnapshot, boolean isActive) {
         if (ofSnapshot != null && isComparable(ofSnapshot)) {
             refuse(
-                    conflictsInState(ofSnapshot),
+                    conflictsInState(ofSnapshot, isActive),
                     "a snapshot of version " + ofSnapshot.version(),
                     "If there are versions in between, start each in turn");
         }

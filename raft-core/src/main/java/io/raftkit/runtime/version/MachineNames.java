@@ -1,6 +1,7 @@
 package io.raftkit.runtime.version;
 
 import io.raftkit.machines.NamedMachines;
+import io.raftkit.machines.UnknownNames;
 import io.raftkit.model.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,13 +11,13 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The names that the state machines of a cluster have had. Immutable. Members only add names, so the builds before and
- * after a legal change both agree with the record, and it needs no activation.
+ * The names that the state machines of a cluster have had. Immutable. Members add a name once the application version
+ * that introduces or removes it is active, so the record needs no activation of its own.
  *
- * @param version the active application version when a name was last added
+ * @param version the latest active application version whose names are recorded
  * @param first the names that have received the requests without a name; more than one after {@code restoredByName}
  * @param active the names that have been active
- * @param removed the names of {@code active} that a member has declared as removed
+ * @param removed the names of {@code active} that are declared as removed
  */
 public record MachineNames(int version, Set<String> first, Set<String> active, Set<String> removed) {
     static final MachineNames NONE = new MachineNames(0, Set.of(), Set.of(), Set.of());
@@ -33,40 +34,50 @@ public record MachineNames(int version, Set<String> first, Set<String> active, S
                 : new MachineNames(schemas.version(), Set.of(names.getFirst()), Set.copyOf(names), Set.of());
     }
 
-    /** The names that {@code own} adds to this record while an application version is active; empty if none. */
-    Optional<MachineNames> additionOf(NamedMachines own, int activeVersion) {
+    /**
+     * The names that {@code own} adds to this record while an application version is active; empty if none. A member
+     * with a later version does not know what the active one removes.
+     */
+    Optional<MachineNames> additionOf(NamedMachines own, int ownVersion, int activeVersion) {
         List<String> names = own.namesActiveIn(activeVersion);
-        List<String> gone = lackedBy(own).filter(own::isRemoved).toList();
-        // A state machine that was omitted before the first record may return.
-        Set<String> had = union(Set.copyOf(names), Set.copyOf(own.absentNames()));
-        return first.contains(names.getFirst()) && active.containsAll(names) && gone.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new MachineNames(activeVersion, Set.of(names.getFirst()), had, Set.copyOf(gone)));
+        boolean isActive = ownVersion == activeVersion;
+        MachineNames addition = new MachineNames(
+                isActive ? activeVersion : version,
+                Set.of(names.getFirst()),
+                Set.copyOf(names),
+                isActive ? Set.copyOf(removedBy(own)) : Set.of());
+        return plus(addition).equals(this) ? Optional.empty() : Optional.of(addition);
     }
 
-    /** Why {@code own} would misread the data that was written under these names; empty if it would not. */
+    /** Why {@code own} would give the requests without a name to the wrong state machine; empty if it would not. */
     Optional<String> conflictWith(NamedMachines own) {
-        if (first.isEmpty() || own.isRestoredByName()) {
-            return Optional.empty();
-        }
-        // A state machine of a later version is an addition. Any other would already be in this record.
-        List<String> names = own.namesActiveIn(version);
-        if (!first.contains(names.getFirst())) {
-            return Optional.of("the first state machine is " + String.join(" or ", new TreeSet<>(first))
-                    + " in the cluster's data, but " + names.getFirst()
-                    + " on this server: the first must keep its name"
-                    + " and stay the first. If all requests use names, StateMachines.restoredByName() accepts the"
-                    + " change");
-        }
-        List<String> added =
-                names.stream().filter(name -> !active.contains(name)).toList();
-        List<String> lost = lackedBy(own).filter(name -> !own.isRemoved(name)).toList();
-        return added.isEmpty() || lost.isEmpty()
+        String name = own.namesActiveIn(version).getFirst();
+        return first.isEmpty() || first.contains(name) || own.isRestoredByName()
                 ? Optional.empty()
-                : Optional.of("the cluster's data has a state machine " + String.join(" and ", lost)
-                        + ", and this server has " + String.join(" and ", added) + " instead: a state machine must"
-                        + " keep its name. To replace one, add the new one with a higher application version, or drop"
-                        + " the old state with StateMachines.restoredByName() or removed(name)");
+                : Optional.of("the first state machine is " + String.join(" or ", new TreeSet<>(first))
+                        + " in the cluster's data, but " + name + " on this server: the first must keep its name"
+                        + " and stay the first. If all requests use names, StateMachines.restoredByName() accepts the"
+                        + " change");
+    }
+
+    /** Why {@code own} would lose the data of a state machine; empty if it would not. */
+    Optional<String> lossWith(NamedMachines own, int ownVersion) {
+        if (ownVersion < version) {
+            return Optional.empty(); // the version check stops an outdated node, with its own error
+        }
+        return lackedBy(own)
+                .filter(name -> !own.isRemoved(name) || ownVersion == version)
+                .findFirst()
+                .map(name -> own.isRemoved(name)
+                        ? "the state machine " + name + " is removed, but belongs to the active version " + version
+                                + ": raise applicationVersion, such as to " + (version + 1L)
+                                + ", so that a rollback stays possible until all members have removed it"
+                        : UnknownNames.lack(name));
+    }
+
+    /** The names that {@code own} removes, and this record does not list as removed yet. */
+    List<String> removedBy(NamedMachines own) {
+        return lackedBy(own).filter(own::isRemoved).toList();
     }
 
     private Stream<String> lackedBy(NamedMachines own) {

@@ -98,8 +98,8 @@ public final class Rollout {
         if (active.version() < own.version()
                 && !settings.holdsVersion()
                 && declared.members().values().stream().allMatch(own::equals)
-                && !schemas.conflictsInCommands(active).isEmpty()) {
-            schemas.requireRestorable(active);
+                && !schemas.conflictsInActiveCommands(active).isEmpty()) {
+            schemas.requireRestorable(active, true);
             ofOldBackup = active;
         } else {
             schemas.requireCompatibleWith(active);
@@ -175,9 +175,7 @@ public final class Rollout {
     /** Whether this node's wrong state holds back a version that takes no snapshots until it is active. */
     public boolean blocksOwnRebuild(Configuration configuration) {
         return condition.now().isProvenWrong()
-                && schemas.objectionToSnapshot(
-                                configuration.levels(), view.all().inForce())
-                        != null;
+                && schemas.objectionToSnapshot(configuration.levels(), view.all()) != null;
     }
 
     public boolean isReleased() {

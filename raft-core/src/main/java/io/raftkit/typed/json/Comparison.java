@@ -20,11 +20,6 @@ final class Comparison {
     private final boolean isState;
     private final Set<List<Node>> visited = new HashSet<>();
     private final Set<Change> changes = new LinkedHashSet<>();
-    private final List<Field> lostFields = new ArrayList<>();
-    private final List<Field> gainedFields = new ArrayList<>();
-
-    /** A field, subtype or constant {@code name} of the type {@code owner} in the later schema. */
-    private record Field(Node owner, String name) {}
 
     private Comparison(Schema earlier, Schema later, boolean isState) {
         this.isState = isState;
@@ -39,7 +34,6 @@ final class Comparison {
     static List<Change> of(Schema earlier, Schema later, boolean isState) {
         Comparison comparison = new Comparison(earlier, later, isState);
         comparison.compare(earlier.root(), later.root(), ROOT);
-        comparison.lostFields.forEach(comparison::findMove);
         return List.copyOf(comparison.changes);
     }
 
@@ -126,7 +120,6 @@ final class Comparison {
             List<String> names = namesOf(now, name);
             if (isField(now, name) && names.stream().noneMatch(each -> isField(old, each))) {
                 gained.add(name);
-                gainedFields.add(new Field(now, name));
             }
             if (isState
                     && now.kind() == Kind.RECORD
@@ -142,8 +135,10 @@ final class Comparison {
         old.parts().forEach((name, part) -> {
             Node from = earlier.typeOf(old, name);
             Node to = later.typeOf(now, name);
-            if (part.isRead() && !now.reads(name)) {
-                lost(now, name, isField(old, name) ? gained : List.of());
+            if (part.role() == Role.ALIAS && !now.reads(name)) {
+                add(Change.Kind.LOST_VALUE, part(now, name)); // no field, so there is no removal to declare
+            } else if (part.isRead() && !now.reads(name)) {
+                lost(now, name, gained);
             } else if (part.detail().equals(SchemaAnalysis.SPARSE)
                     && ScalarTypes.isPrimitive(from)
                     && to.kind() == Kind.SCALAR
@@ -185,33 +180,9 @@ final class Comparison {
             add(Change.Kind.IGNORED_FIELD, part(now, name));
         } else if (gained.isEmpty()) {
             add(Change.Kind.LOST_FIELD, part(now, name));
-            lostFields.add(new Field(now, name));
         } else {
             add(Change.Kind.CONFLICT, rename(now.name(), name, gained));
         }
-    }
-
-    /**
-     * Reports a conflict if a removed field reappears in another record. In the schema of a state, any record counts.
-     * Command types are independent of each other, so for commands one record must directly contain the other.
-     */
-    private void findMove(Field lost) {
-        for (Field gained : gainedFields) {
-            if (gained.owner.kind() == Kind.RECORD
-                    && gained.name.equals(lost.name)
-                    && (isState || contains(lost.owner, gained.owner) || contains(gained.owner, lost.owner))) {
-                add(
-                        Change.Kind.CONFLICT,
-                        part(lost.owner, lost.name) + " seems to have moved to " + gained.owner.name()
-                                + ", but its old values do not move. Keep both fields. If it was removed, put"
-                                + " @JsonIgnoreProperties(\"" + lost.name + "\") on " + lost.owner.name());
-            }
-        }
-    }
-
-    private boolean contains(Node outer, Node inner) {
-        return outer.parts().keySet().stream()
-                .anyMatch(name -> later.typeOf(outer, name).equals(inner));
     }
 
     private void add(Change.Kind kind, String text) {

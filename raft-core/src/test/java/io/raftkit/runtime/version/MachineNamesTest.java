@@ -37,7 +37,7 @@ class MachineNamesTest {
     void schemasRevealAChangeBeforeAnyNameIsRecorded() {
         assertThat(besideSchemas("a", "b").conflictWith(named("a", "b"))).isEmpty();
         assertThat(besideSchemas("a", "b").conflictWith(named("b", "a"))).isPresent();
-        assertThat(besideSchemas("a", "b").conflictWith(named("a", "c"))).isPresent();
+        assertThat(besideSchemas("a", "b").lossWith(named("a", "c"), 0)).isPresent();
         assertThat(besideSchemas("").conflictWith(named("a", "b"))).isEmpty();
     }
 

@@ -1,5 +1,6 @@
 package io.raftkit.system.endings;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
@@ -33,8 +34,10 @@ enum Shop {
 
     record WithBoth(long revenue, String note, @Since(2) long points) implements State {}
 
+    @JsonIgnoreProperties("note")
     record WithPoints(long revenue, @Since(2) long points) implements State {}
 
+    @JsonIgnoreProperties("note")
     record Bare(long revenue) implements State {}
 
     private static final Protocol<Buy, String, String> PROTOCOL =

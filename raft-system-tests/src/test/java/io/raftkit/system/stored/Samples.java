@@ -35,7 +35,6 @@ final class Samples {
             samples.put("bit-set", new BitSetSample());
             samples.put("confirmed", new ConfirmedSample());
             samples.put("protobuf", new ProtobufSample());
-            samples.put("missed", new MissedSample());
             samples.put("moved", new MovedSample());
             samples.put("outvoted", new OutvotedSample());
             samples.put("backups", new BackupsSample());
@@ -45,6 +44,9 @@ final class Samples {
             samples.put("upgrade-test", new UpgradeTestSample());
             samples.put("mapdb-garbage", new MapDbGarbageSample());
             samples.put("state-notes", new StateNotesSample());
+        }
+        if (isAtLeast(version, "0.4.0") && !isAtLeast(version, "0.11.0")) {
+            samples.put("missed", new MissedSample());
         }
         if (isAtLeast(version, "0.5.0")) {
             samples.put("converted", new ConvertedSample());

@@ -306,7 +306,7 @@ public final class UpgradeRun {
         steps.add("take snapshots");
         for (Server server : servers.running()) {
             servers.failureOf("a snapshot at " + server, server.node().snapshot())
-                    // A version that drops a field of the state takes no snapshots until the upgrade is complete.
+                    // A version that removes a field or state machine takes no snapshots until the upgrade is complete.
                     .filter(cause -> isUpgraded || !cause.toString().contains("Snapshots and backups resume"))
                     .ifPresent(cause -> server.deployment().fail(server + " cannot take a snapshot", cause));
         }
