@@ -27,8 +27,14 @@ public record Levels(int features, int application) {
      */
     public static final int SHAPES = 3;
 
+    /**
+     * The feature level from which the members compare their results and states through the log, and record the
+     * schemas of results and events, and the names of removed state machines.
+     */
+    public static final int EVIDENCE = 4;
+
     /** The highest feature level that this version of RaftKit supports. */
-    public static final int NEWEST = SHAPES;
+    public static final int NEWEST = EVIDENCE;
 
     /**
      * Feature level 0 and application version 0: those of a cluster's first entry.
