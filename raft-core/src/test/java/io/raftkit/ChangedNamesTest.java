@@ -37,6 +37,11 @@ class ChangedNamesTest {
     /** Does not say what it wraps. */
     private record Hiding(StateMachine inner) implements StateMachine {
         @Override
+        public List<?> wrappedStateMachines() {
+            return List.of();
+        }
+
+        @Override
         public Bytes apply(ApplyContext context, Bytes command) {
             return inner.apply(context, command);
         }
@@ -278,6 +283,26 @@ class ChangedNamesTest {
         IDS.forEach(id -> snapshotAndRestart(id, withoutB()));
 
         assertAllHave("x");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRemovedNameIsRefusedFromLevelFourOn(boolean hasSnapshot) {
+        features = Levels.SHAPES;
+        startAll(() -> named("a", "b", 0));
+        IDS.forEach(id -> restart(id, withoutB()));
+        settings = builder -> builder.holdVersion(true);
+        restart("n1", named("a", "b", 3), 3);
+        assertThat(cluster.node("n1").failure()).isEmpty();
+
+        features = Levels.EVIDENCE;
+        IDS.forEach(id -> restart(id, withoutB()));
+        if (hasSnapshot) {
+            cluster.get(cluster.node("n1").snapshot());
+        }
+
+        assertThatThrownBy(() -> restart("n1", named("a", "b", 3), 3))
+                .hasMessageContainingAll("b was removed", "another name");
     }
 
     @Test

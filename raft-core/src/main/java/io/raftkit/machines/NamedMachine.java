@@ -99,10 +99,10 @@ public final class NamedMachine implements RiskSource {
         return context.applicationVersion() >= since;
     }
 
-    /** Whether all members had the state machine at the last entry of the snapshot that this thread restores. */
-    public boolean isInForceAtSnapshot() {
+    /** A snapshot omits a state machine that is not active yet, because the server lacks it after a rollback. */
+    public boolean isCaptured() {
         SnapshotScope scope = SnapshotScope.current();
-        return since <= (scope == null ? 0 : scope.versionInForce());
+        return scope == null || since <= scope.versionInForce();
     }
 
     /**

@@ -1,7 +1,6 @@
 package io.raftkit.machines;
 
 import io.raftkit.model.Risk;
-import io.raftkit.shapes.SnapshotScope;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
 import java.util.AbstractList;
@@ -46,11 +45,6 @@ public final class NamedMachines extends AbstractList<StateMachine> implements R
      */
     boolean belongTo(StateMachine machine) {
         return owner.equals(machine);
-    }
-
-    /** A snapshot omits a state machine that is not active yet, because the server lacks it after a rollback. */
-    public static boolean isCaptured(NamedMachine part) {
-        return SnapshotScope.current() == null || part.isInForceAtSnapshot();
     }
 
     List<NamedMachine> parts() {

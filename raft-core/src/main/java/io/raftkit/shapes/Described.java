@@ -17,10 +17,4 @@ public interface Described {
      * which may be this type's own schema. Dropping a null field does not count as a loss.
      */
     Optional<Change> lossAt(Bytes value, Bytes shapeOfReader);
-
-    /**
-     * Sets the recorded schema that is active at the next entries; empty if there is none. It shows whether a field
-     * that a reader lacks was a kind of command, which the bytes of protobuf do not show.
-     */
-    default void setActive(Bytes recorded) {}
 }

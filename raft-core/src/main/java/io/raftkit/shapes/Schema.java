@@ -7,12 +7,15 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -83,6 +86,20 @@ public record Schema(List<Node> nodes) {
             return found != null && found.isRead();
         }
 
+        /** Whether this type reads the named part, and not as an alias. */
+        public boolean hasField(String part) {
+            return reads(part) && !has(part, Role.ALIAS);
+        }
+
+        /** Whether this protobuf message reserves a number. Its {@code detail} has the ranges, as in "2-3 7-10". */
+        public boolean reserves(String field) {
+            return Arrays.stream(detail.split(" ", -1))
+                    .map(range -> range.split("-", -1))
+                    .anyMatch(ends -> ends.length == 2
+                            && Integer.parseInt(ends[0]) <= Integer.parseInt(field)
+                            && Integer.parseInt(field) < Integer.parseInt(ends[1]));
+        }
+
         /** Whether this type has the named part in the given role. */
         public boolean has(String part, Role role) {
             Part found = parts.get(part);
@@ -146,6 +163,36 @@ public record Schema(List<Node> nodes) {
     public Node typeOf(Node owner, String part) {
         Part found = owner.parts.get(part);
         return found == null || found.type < 0 ? Node.OPAQUE : nodes.get(found.type);
+    }
+
+    /**
+     * Describes the fields of the {@code earlier} schema that the {@code later} one neither writes nor declares as
+     * removed; none if the two have different formats.
+     */
+    public static List<String> missingFields(Bytes earlier, Bytes later) {
+        List<String> missing = new ArrayList<>();
+        int format = later.isEmpty() ? JSON : later.at(0);
+        decode(format, later)
+                .ifPresent(own -> decode(format, earlier)
+                        .ifPresent(old -> own.addMissing(own.root(), old, old.root(), new HashSet<>(), missing)));
+        return missing;
+    }
+
+    private void addMissing(Node now, Schema earlier, Node old, Set<List<Node>> visited, List<String> missing) {
+        if ((now.kind == Kind.RECORD) != (old.kind == Kind.RECORD) || !visited.add(List.of(old, now))) {
+            return;
+        }
+        for (String name : old.parts.keySet().stream().filter(old::hasField).toList()) {
+            if (now.hasField(name)) {
+                addMissing(typeOf(now, name), earlier, earlier.typeOf(old, name), visited, missing);
+            } else if (now.kind == Kind.RECORD && !now.has(name, Role.IGNORED) && !now.reserves(name)) {
+                List<String> gained = now.parts.keySet().stream()
+                        .filter(each -> now.hasField(each) && !old.hasField(each))
+                        .toList();
+                missing.add("the field " + name + " of " + now.name
+                        + (gained.isEmpty() ? "" : ", which has gained " + String.join(", ", gained)));
+            }
+        }
     }
 
     /** The stored form. */

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Set by {@code ReplicatedState} and {@code StateHasher}, with a scope from {@code LocalSchemas}.
  * {@code AbsentMachines} replaces it to restore a state of an earlier version; {@code AbsentMachines} and
- * {@code NamedMachine} also suspend it. Read by those two, and by {@code NamedMachines}, {@code SnapshotVersion},
+ * {@code NamedMachine} also suspend it. Read by those two, and by {@code SnapshotVersion},
  * {@code DeclaredStateMachine}, {@code MappedCodec} and {@code OmittedFields}.
  *
  * @param versionInForce the active application version at the snapshot's last entry

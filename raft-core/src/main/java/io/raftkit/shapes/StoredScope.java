@@ -1,35 +1,30 @@
 package io.raftkit.shapes;
 
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Marks a thread that decodes a stored value or a result. These have no recorded schema, so codecs look for renamed
- * fields. It is thread-local, so that it reaches a JSON codec inside an application's own codec.
+ * Marks a thread that decodes the value of a map. It has no recorded schema, so codecs look for renamed fields. The
+ * mark is thread-local, so that it reaches a JSON codec inside an application's own codec.
  *
- * <p>Set by {@code ReplicatedMap} and {@code Queries}. Read by {@code MappedCodec}.
+ * <p>Set by {@code ReplicatedMap}. Read by {@code MappedCodec}.
  */
-public enum StoredScope {
-    /** The value of a map. */
-    VALUE,
-    /** The result of a command or query. */
-    RESULT;
+public final class StoredScope {
+    private static final ThreadLocal<Boolean> ENTERED = ThreadLocal.withInitial(() -> false);
 
-    private static final ThreadLocal<@Nullable StoredScope> CURRENT = new ThreadLocal<>();
+    private StoredScope() {}
 
     /** Runs a decoder in this scope. */
-    public <T> T read(Supplier<T> decoder) {
-        StoredScope outer = CURRENT.get();
-        CURRENT.set(this);
+    public static <T> T read(Supplier<T> decoder) {
+        boolean outer = ENTERED.get();
+        ENTERED.set(true);
         try {
             return decoder.get();
         } finally {
-            CURRENT.set(outer);
+            ENTERED.set(outer);
         }
     }
 
-    /** The scope of this thread, if any. */
-    public static @Nullable StoredScope current() {
-        return CURRENT.get();
+    public static boolean isEntered() {
+        return ENTERED.get();
     }
 }

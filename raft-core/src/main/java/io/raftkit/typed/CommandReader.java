@@ -38,6 +38,7 @@ final class CommandReader<C> implements RiskSource {
 
     private final Codec<C> codec;
     private final Codec<C> ofChecked;
+    private volatile Codec<C> ofProposals;
     private final boolean isThreadSafe;
     private long skipped;
     private final Set<String> ignoredFields = new HashSet<>();
@@ -45,7 +46,8 @@ final class CommandReader<C> implements RiskSource {
 
     CommandReader(Codec<C> codec) {
         this.codec = codec;
-        this.ofChecked = Descriptions.forCheckedCommands(codec);
+        this.ofChecked = Descriptions.trustingReserved(codec);
+        this.ofProposals = codec;
         this.isThreadSafe = codec.isThreadSafe();
     }
 
@@ -54,14 +56,19 @@ final class CommandReader<C> implements RiskSource {
         return Descriptions.of(ofChecked);
     }
 
+    /** Accepts all new commands that {@link #read} accepts, which would stop a member of release 0.10.0. */
+    void trustReserved() {
+        ofProposals = ofChecked;
+    }
+
     /** Calls {@link Codec#check}. Thread-safe. */
     int check(Bytes command) {
-        return exclusively(() -> CommandScope.check(() -> codec.check(command)));
+        return exclusively(() -> CommandScope.check(() -> ofProposals.check(command)));
     }
 
     /** Calls {@link Codec#decode} in a {@link CommandScope}, which makes JSON codecs strict. Thread-safe. */
     C decode(Bytes command) {
-        return strictly(() -> codec.decode(command));
+        return strictly(() -> ofProposals.decode(command));
     }
 
     private <T> T strictly(Supplier<T> decoder) {
@@ -154,7 +161,7 @@ final class CommandReader<C> implements RiskSource {
     private C readUnchecked(ApplyContext context, Bytes command) {
         boolean isLegacy = context.features() < Levels.REVISED_RULES;
         try {
-            return isLegacy ? exclusively(() -> codec.decodeLegacy(command)) : decode(command);
+            return isLegacy ? exclusively(() -> codec.decodeLegacy(command)) : strictly(() -> codec.decode(command));
         } catch (IllegalArgumentException e) {
             if (!isLegacy) {
                 throwErrorIn(e);

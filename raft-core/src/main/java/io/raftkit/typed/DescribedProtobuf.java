@@ -15,7 +15,6 @@ import io.raftkit.shapes.Schema.Node;
 import io.raftkit.shapes.Schema.Part;
 import io.raftkit.shapes.Schema.Role;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -51,13 +50,6 @@ final class DescribedProtobuf implements Described {
     private final Schema.Decoder shapes = new Schema.Decoder(Schema.PROTOBUF);
     private final Schema schema;
     private final Bytes shape;
-    private final Map<Descriptor, Integer> indexes = new HashMap<>();
-
-    /** The fields that the active schema has outside any oneof, whether or not this schema still has them. */
-    private volatile Set<Place> outsideOneofs = Set.of();
-
-    /** A field number in a message of this schema. */
-    private record Place(Node message, String number) {}
 
     DescribedProtobuf(Descriptor type) {
         Schema.Builder types = new Schema.Builder();
@@ -67,7 +59,7 @@ final class DescribedProtobuf implements Described {
     }
 
     private int message(Schema.Builder types, Descriptor type) {
-        int index = types.add(type, () -> {
+        return types.add(type, () -> {
             Map<String, Part> parts = new HashMap<>();
             for (FieldDescriptor field : type.getFields().stream().sorted().toList()) {
                 OneofDescriptor oneof = field.getRealContainingOneof();
@@ -84,8 +76,6 @@ final class DescribedProtobuf implements Described {
                     .collect(Collectors.joining(" "));
             return new Node(Kind.RECORD, type.getName(), reserved, parts);
         });
-        indexes.put(type, index);
-        return index;
     }
 
     private int field(Schema.Builder types, FieldDescriptor field) {
@@ -129,12 +119,15 @@ final class DescribedProtobuf implements Described {
      * Classifies an unknown field number: {@code IGNORED_FIELD} if the message reserves it, else {@code LOST_FIELD}.
      */
     private static Change.Kind lossOf(Node message, String field) {
-        int number = Integer.parseInt(field);
-        boolean isReserved = Arrays.stream(message.detail().split(" ", -1))
-                .map(range -> range.split("-", -1))
-                .anyMatch(ends ->
-                        ends.length == 2 && Integer.parseInt(ends[0]) <= number && number < Integer.parseInt(ends[1]));
-        return isReserved ? Change.Kind.IGNORED_FIELD : Change.Kind.LOST_FIELD;
+        return message.reserves(field) ? Change.Kind.IGNORED_FIELD : Change.Kind.LOST_FIELD;
+    }
+
+    /** Whether a reader drops this number even if a oneof is not set: see {@link ProtobufCodec}. */
+    private static boolean drops(Node message, String number) {
+        Set<String> oneofs = message.parts().values().stream()
+                .map(DescribedProtobuf::oneofOf)
+                .collect(Collectors.toSet());
+        return message.reserves(number) && (oneofs.size() > 1 || oneofs.contains(""));
     }
 
     @Override
@@ -154,19 +147,6 @@ final class DescribedProtobuf implements Described {
         return shapes.decode(shapeOfReader).flatMap(reader -> new Losses(reader, value).gravest());
     }
 
-    @Override
-    public void setActive(Bytes recorded) {
-        outsideOneofs = shapes.decode(recorded)
-                .map(active -> new Comparison(active).outsideOneofs())
-                .orElse(Set.of());
-    }
-
-    /** Whether the active schema proves that a field is no case of a oneof. */
-    boolean wasOutsideOneofs(Descriptor message, int number) {
-        Integer index = indexes.get(message);
-        return index != null && outsideOneofs.contains(new Place(schema.nodes().get(index), String.valueOf(number)));
-    }
-
     private final class Comparison {
         private final Schema earlier;
         private final Set<List<Node>> visited = new HashSet<>();
@@ -175,19 +155,6 @@ final class DescribedProtobuf implements Described {
         Comparison(Schema earlier) {
             this.earlier = earlier;
             compare(earlier.root(), schema.root(), "the message");
-        }
-
-        /** One message may replace several earlier ones, which must then agree. */
-        Set<Place> outsideOneofs() {
-            Map<Place, Boolean> isOutside = new HashMap<>();
-            for (List<Node> pair : visited) {
-                pair.get(0)
-                        .parts()
-                        .forEach((number, part) -> isOutside.merge(
-                                new Place(pair.get(1), number), oneofOf(part).isEmpty(), Boolean::logicalAnd));
-            }
-            isOutside.values().removeIf(each -> !each);
-            return isOutside.keySet();
         }
 
         private void compare(Node old, Node now, String place) {
@@ -240,6 +207,12 @@ final class DescribedProtobuf implements Described {
             boolean isCase = !oneofOf(part).isEmpty()
                     && now.parts().values().stream()
                             .anyMatch(each -> !oneofOf(each).isEmpty());
+            if (isCase && drops(now, number)) {
+                return new Change(
+                        Change.Kind.CONFLICT,
+                        label(old, number) + " is a case of a oneof, and a reserved number would read as no case."
+                                + " Keep the field, and declare it as deprecated");
+            }
             Change.Kind kind = now.kind() == Kind.ENUM || isCase ? Change.Kind.LOST_VALUE : lossOf(now, number);
             if (kind == Change.Kind.LOST_FIELD
                     && now.parts().entrySet().stream()
@@ -286,7 +259,7 @@ final class DescribedProtobuf implements Described {
                 Part part = type.parts().get(number);
                 if (part == null) {
                     String unknown = label(named, number);
-                    possibleCase = outsideOneofs.contains(new Place(mine, number)) ? possibleCase : unknown;
+                    possibleCase = drops(type, number) ? possibleCase : unknown;
                     if (WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_START_GROUP) {
                         throw new IOException("an unknown group");
                     }

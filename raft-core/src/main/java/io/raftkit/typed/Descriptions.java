@@ -8,10 +8,10 @@ import java.util.Optional;
 final class Descriptions {
     private Descriptions() {}
 
-    /** The codec for the checked commands in one node's log. It may depend on {@link Described#setActive}. */
+    /** See {@link ProtobufCodec#trustingReserved}; any other codec is returned as it is. */
     @SuppressWarnings("unchecked") // the copy has the same type of messages
-    static <C> Codec<C> forCheckedCommands(Codec<C> codec) {
-        return codec instanceof ProtobufCodec<?> protobuf ? (Codec<C>) protobuf.forCheckedCommands() : codec;
+    static <C> Codec<C> trustingReserved(Codec<C> codec) {
+        return codec instanceof ProtobufCodec<?> protobuf ? (Codec<C>) protobuf.trustingReserved() : codec;
     }
 
     /** Refuses a JSON codec whose type has a field that is neither mapped nor omitted. */

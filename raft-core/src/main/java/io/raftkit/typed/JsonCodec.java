@@ -43,8 +43,8 @@ import java.lang.reflect.Type;
  *
  * <p>An unknown field is ignored if it is null, is in a result, or is in a command that an earlier version has checked.
  * Outside commands, it is also ignored if your mapper or {@code ignoreUnknown = true} says so. In a snapshot, it is
- * ignored if it is empty or the snapshot is of an earlier version. A snapshot or result is refused if a field looks
- * renamed. To refuse every value that lacks a field, use {@code @JsonProperty(required = true)}.
+ * ignored if it is empty or the snapshot is of an earlier version. A snapshot is refused if a field looks renamed. To
+ * refuse every value that lacks a field, use {@code @JsonProperty(required = true)}.
  *
  * <p>Your own mapper keeps its names, modules and formats, also those that lose something, such as times in
  * milliseconds. The codec adds the types above if the mapper has no format for them. Reflection over this class needs

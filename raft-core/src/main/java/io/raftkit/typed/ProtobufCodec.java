@@ -19,9 +19,9 @@ import io.raftkit.typed.json.CommandScope;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Protobuf messages in their binary format.
@@ -42,8 +42,9 @@ import org.jspecify.annotations.Nullable;
  * unknown enum value is always refused.
  *
  * <p>A removed kind of command must not be applied as an empty command. So a command or query is refused if one of its
- * messages has both a {@code oneof} that is not set, and an unknown or reserved field. A checked command in the log is
- * exempt if the schema that the cluster has recorded for it shows that the field was outside any {@code oneof}.
+ * messages has both a {@code oneof} that is not set, and an unknown field. A reserved field counts as unknown if the
+ * message consists of that {@code oneof}. In any other message, a node therefore refuses to start if a case becomes
+ * reserved. Below feature level 4, and without a {@link Protocol}, a reserved field always counts as unknown here.
  *
  * <p>The schema identifies fields by number, so you can rename anything, and widen {@code int32}, {@code uint32} and
  * {@code sint32} to 64 bits. A node refuses to start if a field has an incompatible type or another number, or if two
@@ -59,25 +60,21 @@ public final class ProtobufCodec<T extends Message> implements Codec<T> {
     private final Parser<T> parser;
     private final Map<GenericDescriptor, Integer> versions;
 
-    /** Knows the recorded schema in the copy from {@link #forCheckedCommands}; otherwise null. */
-    private final @Nullable DescribedProtobuf described;
+    private final boolean trustsReserved;
 
     private ProtobufCodec(
-            Descriptor type,
-            Parser<T> parser,
-            Map<GenericDescriptor, Integer> versions,
-            @Nullable DescribedProtobuf described) {
+            Descriptor type, Parser<T> parser, Map<GenericDescriptor, Integer> versions, boolean trustsReserved) {
         this.type = type;
         this.parser = parser;
         this.versions = versions;
-        this.described = described;
+        this.trustsReserved = trustsReserved;
     }
 
     /** A codec for messages of the same type as {@code prototype}, usually {@code Command.getDefaultInstance()}. */
     @SuppressWarnings("unchecked") // the parser of a message creates its class
     public static <T extends Message> ProtobufCodec<T> of(T prototype) {
         return new ProtobufCodec<>(
-                prototype.getDescriptorForType(), (Parser<T>) prototype.getParserForType(), Map.of(), null);
+                prototype.getDescriptorForType(), (Parser<T>) prototype.getParserForType(), Map.of(), false);
     }
 
     /**
@@ -100,16 +97,16 @@ public final class ProtobufCodec<T extends Message> implements Codec<T> {
         }
         Map<GenericDescriptor, Integer> extended = new HashMap<>(versions);
         extended.put(addition, version);
-        return new ProtobufCodec<>(type, parser, Map.copyOf(extended), null);
+        return new ProtobufCodec<>(type, parser, Map.copyOf(extended), false);
     }
 
-    /** A copy for the committed commands of one node, which consults the {@link Described#setActive active schema}. */
-    ProtobufCodec<T> forCheckedCommands() {
-        return new ProtobufCodec<>(type, parser, versions, new DescribedProtobuf(type));
+    /** A copy that drops a reserved field beside an unset {@code oneof}. Unchecked commands keep their refusal. */
+    ProtobufCodec<T> trustingReserved() {
+        return new ProtobufCodec<>(type, parser, versions, true);
     }
 
     Described describe() {
-        return described != null ? described : new DescribedProtobuf(type);
+        return new DescribedProtobuf(type);
     }
 
     @Override
@@ -223,12 +220,11 @@ public final class ProtobufCodec<T extends Message> implements Codec<T> {
 
         /** Whether an unknown field counts as a case of a {@code oneof}, whose loss must not go unnoticed. */
         private boolean mayBeCase(Descriptor message, int number) {
-            if (keepsUnknown) {
-                return message.getRealOneofs().size() == 1
-                        && message.getRealOneofs().getFirst().getFieldCount()
-                                == message.getFields().size();
-            }
-            return described == null || !described.wasOutsideOneofs(message, number);
+            List<OneofDescriptor> oneofs = message.getRealOneofs();
+            return !(keepsUnknown || (trustsReserved && message.isReservedNumber(number)))
+                    || (oneofs.size() == 1
+                            && oneofs.getFirst().getFieldCount()
+                                    == message.getFields().size());
         }
 
         private static boolean isEnd(int tag) {

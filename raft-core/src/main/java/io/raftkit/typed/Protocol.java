@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The codecs for an application's commands, queries and results. A protocol creates both the node's state machine and
@@ -44,8 +45,13 @@ import java.util.function.Supplier;
  *
  * @param results the codec for the results of commands and queries. Use {@link Queries} if query results need a
  *     different type
+ * @param events the codec of the events; null unless {@link #withEvents} has named it
  */
-public record Protocol<C, Q, R>(Codec<C> commands, Codec<Q> queries, Codec<R> results) {
+public record Protocol<C, Q, R>(
+        Codec<C> commands,
+        Codec<Q> queries,
+        Codec<R> results,
+        @Nullable Codec<?> events) {
     /**
      * Checks the types of JSON codecs.
      *
@@ -55,6 +61,22 @@ public record Protocol<C, Q, R>(Codec<C> commands, Codec<Q> queries, Codec<R> re
         Descriptions.requireMappedFields(commands);
         Descriptions.requireMappedFields(queries);
         Descriptions.requireMappedFields(results);
+        if (events != null) {
+            Descriptions.requireMappedFields(events);
+        }
+    }
+
+    /** A protocol that does not name its events. */
+    public Protocol(Codec<C> commands, Codec<Q> queries, Codec<R> results) {
+        this(commands, queries, results, null);
+    }
+
+    /**
+     * Names the codec with which the state machine encodes its events for {@code ApplyContext.publish}. The cluster
+     * then records their schema, as that of the results, and refuses a build that has renamed a field.
+     */
+    public Protocol<C, Q, R> withEvents(Codec<?> codec) {
+        return new Protocol<>(commands, queries, results, codec);
     }
 
     /**

@@ -1,7 +1,6 @@
 package io.raftkit.typed;
 
 import io.raftkit.model.Bytes;
-import io.raftkit.shapes.StoredScope;
 import io.raftkit.typed.json.EncodingMode;
 import java.util.function.Function;
 
@@ -36,12 +35,12 @@ public record Queries<Q, A>(Codec<Q> queries, Codec<A> answers) {
     }
 
     Q query(Bytes encoded) {
-        return decodeOrLegacy(queries, queries::decode, encoded);
+        return decodeOrLegacy(queries, Descriptions.trustingReserved(queries)::decode, encoded);
     }
 
-    /** Decodes a result, ignoring fields that a later application version has added, unless they look renamed. */
+    /** Decodes a result, ignoring fields that a later application version has added. */
     A answer(Bytes encoded) {
-        return StoredScope.RESULT.read(() -> decodeOrLegacy(answers, answers::decodeEarlier, Answers.result(encoded)));
+        return decodeOrLegacy(answers, answers::decodeEarlier, Answers.result(encoded));
     }
 
     /**

@@ -10,6 +10,7 @@ import com.google.protobuf.DynamicMessage;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
+import io.raftkit.shapes.Change;
 import io.raftkit.shapes.SchemaProvider;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
@@ -69,7 +70,7 @@ class RemovedProtobufFieldsTest extends Deployments {
     void removedCaseIsNotReplayedAsAnEmptyCommand(int declared) {
         beginAlone(CASE, false);
 
-        Throwable failure = catchThrowable(() -> restart("n1", version(RESERVED), declared));
+        Throwable failure = catchThrowable(() -> restart("n1", version(""), declared));
 
         assertThat(failure != null ? failure : cluster.node("n1").failure().orElseThrow())
                 .hasStackTraceContaining("Pay has no field 3");
@@ -89,24 +90,60 @@ class RemovedProtobufFieldsTest extends Deployments {
     @Test
     void oldMemberRefusesACaseThatAMajorityHasRemoved() {
         startAll(version(CASE), 1);
-        restart("n2", version(RESERVED), 2);
-        restart("n3", version(RESERVED), 2);
+        restart("n2", version(""), 2);
+        restart("n3", version(""), 2);
 
         assertThatThrownBy(() -> pay("n1", PAYMENT))
                 .hasCauseInstanceOf(InvalidRequestException.class)
                 .hasMessageContaining("Pay.cash");
     }
 
-    /** Nodes of an earlier release of RaftKit refuse both, and all nodes must agree. */
     @Test
-    void newAndUncheckedCommandsAreRefusedWhateverIsRecorded() {
-        StateMachine machine = version(RESERVED).machine();
-        Bytes recorded = Descriptions.of(version(PLAIN).protocol().commands())
+    void reservedCaseRefusesTheStartUnlessTheMessageConsistsOfItsOneof() {
+        beginAlone(CASE, false);
+        String card = "oneof_decl { name: 'via' } field { name: 'card' number: 2 type: TYPE_INT64 oneof_index: 0 }";
+        var onlyCases = ProtobufShapeTest.codec(card + RESERVED);
+        Bytes before = Descriptions.of(ProtobufShapeTest.codec(card + CASE))
                 .orElseThrow()
                 .shape();
-        ((SchemaProvider) machine).commandType().orElseThrow().setActive(recorded);
 
-        assertThatIllegalArgumentException().isThrownBy(() -> machine.check(PAYMENT));
+        assertThatThrownBy(() -> restart("n1", version(RESERVED), 2)).hasMessageContainingAll("Pay.cash", "deprecated");
+        assertThat(Descriptions.of(onlyCases).orElseThrow().changesSince(before))
+                .extracting(Change::kind)
+                .containsExactly(Change.Kind.LOST_VALUE);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Descriptions.trustingReserved(onlyCases).check(hex("1801")));
+    }
+
+    /** A member of release 0.10.0 would stop at such a command. */
+    @Test
+    void oldClientsAreServedFromLevelFourOnAlsoDuringALaterRollout() {
+        features = Levels.SHAPES;
+        startAll(version(RESERVED), 2);
+        assertThatThrownBy(() -> pay("n1", PAYMENT)).hasCauseInstanceOf(InvalidRequestException.class);
+
+        features = Levels.EVIDENCE;
+        roll(version(RESERVED), 2);
+        pay("n1", PAYMENT);
+        restart("n3", version(RESERVED + " field { name: 'tip' number: 5 type: TYPE_INT64 }"), 3);
+        pay("n3", PAYMENT);
+        restartAll(version(RESERVED), 2);
+
+        assertAllHave(200);
+    }
+
+    @Test
+    void queryOfAnOldClientIsAnswered() {
+        var queries = new Queries<>(ProtobufShapeTest.codec(KEPT + RESERVED), Codec.TEXT);
+
+        assertThat(queries.query(PAYMENT).toByteArray()).isEqualTo(hex("0864").toByteArray());
+    }
+
+    @Test
+    void uncheckedCommandKeepsItsRefusalAtLevelFour() {
+        StateMachine machine = version(RESERVED).machine();
+        ((SchemaProvider) machine).reachedLevelFour();
+
         assertThatThrownBy(() -> Answers.result(machine.apply(context(Checked.NO), PAYMENT)))
                 .isInstanceOf(InvalidRequestException.class);
         assertThat(Answers.result(machine.apply(context(Checked.YES), PAYMENT))).isEqualTo(Bytes.utf8("100"));

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Results, events and the values of maps that another release has written, without a schema. */
+/** The values of maps that another release has written, without a schema. Results and events are read as they are. */
 class RenamedFieldsTest {
     private static final String LIMIT = "{'limit':500}";
 
@@ -79,7 +79,7 @@ class RenamedFieldsTest {
     record Cap(int max) implements Rule {}
 
     private static <T> T read(Codec<T> codec, String json) {
-        return StoredScope.VALUE.read(() -> codec.decodeEarlier(bytes(json)));
+        return StoredScope.read(() -> codec.decodeEarlier(bytes(json)));
     }
 
     private static Bytes bytes(String json) {
@@ -187,22 +187,8 @@ class RenamedFieldsTest {
         assertThat(read(flavour.of(Later.class), LIMIT)).isEqualTo(new Later(0));
         assertThat(read(flavour.of(Sparse.class), LIMIT)).isEqualTo(new Sparse(null));
         assertThat(read(flavour.of(Preset.class), LIMIT).max).isEqualTo(10);
-        assertThat(result(flavour.of(Preset.class), LIMIT).min).isEqualTo(1);
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void aRenamedPrimitiveOfAResultIsRefusedHoweverLenientTheMapper(Flavour flavour) {
-        Codec<Renamed> lenient = Flavour.JACKSON_2_SPRING_MAPPER.of(Renamed.class);
-        for (Codec<?> codec : List.of(
-                flavour.of(Renamed.class),
-                flavour.of(SparsePrimitive.class),
-                Codec.of(lenient::encode, lenient::decode),
-                Codec.of(lenient::encode, lenient::decodeLegacy))) {
-            assertThatIllegalArgumentException()
-                    .isThrownBy(() -> result(codec, LIMIT))
-                    .withMessageContainingAll(".limit", "max", "@JsonAlias");
-        }
+        assertThat(read(flavour.of(Preset.class), LIMIT).min).isEqualTo(1);
+        assertRefused(flavour.of(SparsePrimitive.class), LIMIT);
     }
 
     @ParameterizedTest
@@ -212,6 +198,7 @@ class RenamedFieldsTest {
         assertThat(result(flavour.of(Tolerant.class), "{'max':1,'limit':500}")).isEqualTo(new Tolerant(1));
         assertThat(result(flavour.of(Renamed.class), "{}")).isEqualTo(new Renamed(0));
         assertThat(result(flavour.of(Renamed.class), "{'added':'text'}")).isEqualTo(new Renamed(0));
+        assertThat(result(flavour.of(Renamed.class), LIMIT)).isEqualTo(new Renamed(0));
         assertThat(result(flavour.of(Later.class), LIMIT)).isEqualTo(new Later(0));
         assertThat(result(flavour.of(Sparse.class), LIMIT)).isEqualTo(new Sparse(null));
         assertThat(result(flavour.of(Aliased.class), LIMIT)).isEqualTo(new Aliased(500));
@@ -221,8 +208,8 @@ class RenamedFieldsTest {
     @ParameterizedTest
     @EnumSource
     void aClassThatIgnoresUnknownFieldsIsNotChecked(Flavour flavour) {
-        assertThat(result(flavour.of(Tolerant.class), LIMIT)).isEqualTo(new Tolerant(0));
-        assertThat(result(flavour.of(new GenericType<Box<Tolerant>>() {}), "{'now':" + LIMIT + "}"))
+        assertThat(read(flavour.of(Tolerant.class), LIMIT)).isEqualTo(new Tolerant(0));
+        assertThat(read(flavour.of(new GenericType<Box<Tolerant>>() {}), "{'now':" + LIMIT + "}"))
                 .isEqualTo(new Box<>(new Tolerant(0)));
     }
 

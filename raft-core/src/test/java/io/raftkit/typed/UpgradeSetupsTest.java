@@ -14,6 +14,7 @@ import io.raftkit.memory.MemoryLogStore;
 import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
+import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.model.Risk;
@@ -318,6 +319,7 @@ class UpgradeSetupsTest extends DepositVersions {
 
     @Test
     void nodeThatCannotApplyItsDeclarationDoesNotRepeatIt() {
+        features = Levels.SHAPES; // a node makes only one declaration
         begin(PLAIN, new Plain.Deposit(100));
         cluster.awaitLeaderOtherThan("n3");
         AtomicInteger declarations = new AtomicInteger();

@@ -21,8 +21,6 @@ import io.raftkit.session.SessionRequest;
 import jakarta.inject.Inject;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 
 /** Refuses the start of an application that would misread what its node has stored. Changes nothing (ADR 0055). */
 public final class SchemaCheck {
@@ -51,7 +49,7 @@ public final class SchemaCheck {
      * @param latest the last configuration in the log
      */
     public void run(StartingPoint start, Configuration latest) {
-        if (!(schemas.areKnown() || schemas.hasNames())
+        if (!(schemas.areKnown() || schemas.hasNames() || schemas.outputs().areKnown())
                 || !start.hasState()
                 || latest.levels().features() < Levels.SHAPES) {
             rollout.start(Declarations.NONE, latest);
@@ -63,16 +61,11 @@ public final class SchemaCheck {
                 ? follow(first, latest, LogId.ZERO)
                 : follow(first, snapshot.metadata().configuration(), snapshot.lastIncluded());
         schemas.requireNames(last);
-        if (!schemas.areKnown()) {
-            rollout.start(Declarations.NONE, latest);
-            return;
-        }
         // A backup contains the version declarations of its former cluster's members, which no longer apply.
         boolean areFormer = snapshot != null && isBackup(snapshot) && !isUsed;
-        rollout.requireCompatibleWith(
-                areFormer ? new Declarations(last.inForce(), Map.of(), Set.of(), last.names()) : last);
+        rollout.requireCompatibleWith(areFormer ? last.withoutMembers() : last);
         schemas.requireRestorable(first.inForce());
-        rollout.start(last, latest);
+        rollout.start(schemas.areKnown() ? last : Declarations.NONE, latest);
     }
 
     private static boolean isBackup(Snapshot snapshot) {

@@ -33,20 +33,41 @@ import org.jspecify.annotations.Nullable;
  * @param holders the members whose declaration waits for an operator's confirmation ({@code holdVersion})
  * @param names the names of the state machines. They are stored where a node that does not record them ignores them:
  *     in the log after the confirmation of an impossible version, and in a snapshot as a declaration of no member
+ * @param ofOutputs the declarations of {@link OutputSchemas}, from feature level 4 on; null if there are none. They
+ *     become active by the same rules, and delay no version
  */
 public record Declarations(
-        @Nullable Declaration inForce, Map<NodeId, Declaration> members, Set<NodeId> holders, MachineNames names) {
-    public static final Declarations NONE = new Declarations(null, Map.of(), Set.of(), MachineNames.NONE);
+        @Nullable Declaration inForce,
+        Map<NodeId, Declaration> members,
+        Set<NodeId> holders,
+        MachineNames names,
+        @Nullable Declarations ofOutputs) {
+    public static final Declarations NONE = new Declarations(null, Map.of(), Set.of(), MachineNames.NONE, null);
 
     private static final byte DECLARE = 1;
     private static final byte CONFIRM = 2;
+    private static final byte DECLARE_OUTPUTS = 3;
     private static final int NO_VERSION = -1;
+
+    /** The flags in a snapshot. */
+    private static final int HAS_ACTIVE = 1;
+
+    private static final int HAS_OUTPUTS = 2;
 
     /** The request by which a member replaces its declaration. */
     public static SessionRequest declaring(NodeId member, Declaration declaration, boolean isHeld) {
+        return declaring(DECLARE, member, declaration, isHeld);
+    }
+
+    /** The request by which a member replaces its declaration of {@link OutputSchemas}. */
+    public static SessionRequest declaringOutputs(NodeId member, Declaration declaration) {
+        return declaring(DECLARE_OUTPUTS, member, declaration, false);
+    }
+
+    private static SessionRequest declaring(byte kind, NodeId member, Declaration declaration, boolean isHeld) {
         ByteArrayOutputStream content = new ByteArrayOutputStream();
         try (DataOutputStream target = new DataOutputStream(content)) {
-            target.writeByte(DECLARE);
+            target.writeByte(kind);
             target.writeUTF(member.value());
             declaration.writeTo(target);
             target.writeBoolean(isHeld);
@@ -80,6 +101,15 @@ public record Declarations(
         return new SessionRequest.Declare(Bytes.wrap(content.toByteArray()));
     }
 
+    public Declarations outputs() {
+        return ofOutputs == null ? NONE : ofOutputs;
+    }
+
+    public Declarations withoutMembers() {
+        return new Declarations(
+                inForce, Map.of(), Set.of(), names, ofOutputs == null ? null : ofOutputs.withoutMembers());
+    }
+
     /** Whether any member has declared a version, now or earlier. */
     public boolean hasVersions() {
         return inForce != null || !members.isEmpty();
@@ -98,11 +128,15 @@ public record Declarations(
         }
         Map<NodeId, Declaration> declared = new TreeMap<>(members);
         Set<NodeId> holding = new TreeSet<>(holders);
+        Map<NodeId, Declaration> outputs = new TreeMap<>(outputs().members);
         MachineNames named = names;
         if (entry.type() == EntryType.SESSION && SessionRequest.of(entry) instanceof SessionRequest.Declare request) {
             try (DataInputStream source = new DataInputStream(request.content().asInputStream())) {
-                if (source.readByte() == DECLARE) {
+                byte kind = source.readByte();
+                if (kind == DECLARE) {
                     declare(source, declared, holding);
+                } else if (kind == DECLARE_OUTPUTS) {
+                    declare(source, outputs, new TreeSet<>());
                 } else {
                     int version = source.readInt();
                     if (version == NO_VERSION && source.available() > 0) {
@@ -115,11 +149,20 @@ public record Declarations(
                 throw new UncheckedIOException("the declaration in entry " + entry.id() + " cannot be read", e);
             }
         }
-        declared.keySet()
-                .removeIf(member -> !configuration.concerns(member) || isReplaced(member, before, configuration));
+        Predicate<NodeId> isGone =
+                member -> !configuration.concerns(member) || isReplaced(member, before, configuration);
+        declared.keySet().removeIf(isGone);
+        outputs.keySet().removeIf(isGone);
         holding.retainAll(declared.keySet());
-        Declaration agreed = new Declarations(inForce, declared, holding, named).agreed(configuration);
-        return new Declarations(agreed, declared, holding, named);
+        Declarations sent = outputs.isEmpty() && ofOutputs == null
+                ? null
+                : new Declarations(outputs().inForce, outputs, holding, MachineNames.NONE, null)
+                        .activated(configuration);
+        return new Declarations(inForce, declared, holding, named, sent).activated(configuration);
+    }
+
+    private Declarations activated(Configuration configuration) {
+        return new Declarations(agreed(configuration), members, holders, names, ofOutputs);
     }
 
     /** Whether the member was re-added with an empty disk. It must then catch up and declare its version again. */
@@ -153,7 +196,7 @@ public record Declarations(
                 .filter(each -> each.version() == version)
                 .distinct()
                 .toList();
-        boolean isHeld = holders.stream().map(members::get).anyMatch(candidates::contains);
+        boolean isHeld = holders.stream().map(members::get).anyMatch(each -> each != null && candidates.contains(each));
         if (candidates.size() == 1
                 && !isHeld
                 && lacking(each -> each.version() >= version, configuration).isEmpty()) {
@@ -208,12 +251,15 @@ public record Declarations(
         for (Declaration declaration : distinct) {
             declaration.writeTo(target);
         }
-        target.writeBoolean(inForce != null);
+        target.writeByte((inForce == null ? 0 : HAS_ACTIVE) | (ofOutputs == null ? 0 : HAS_OUTPUTS));
         target.writeInt(members.size());
         for (Map.Entry<NodeId, Declaration> member : members.entrySet()) {
             target.writeUTF(member.getKey().value());
             target.writeInt(distinct.indexOf(member.getValue()));
             target.writeBoolean(holders.contains(member.getKey()));
+        }
+        if (ofOutputs != null) {
+            ofOutputs.writeTo(target);
         }
     }
 
@@ -223,7 +269,8 @@ public record Declarations(
             distinct.add(Declaration.readFrom(source));
         }
         try {
-            Declaration inForce = source.readBoolean() ? distinct.get(0) : null;
+            int flags = source.readByte();
+            Declaration inForce = (flags & HAS_ACTIVE) != 0 ? distinct.get(0) : null;
             Map<NodeId, Declaration> members = new TreeMap<>();
             Set<NodeId> holders = new TreeSet<>();
             for (int left = source.readInt(); left > 0; left--) {
@@ -237,7 +284,8 @@ public record Declarations(
                     .filter(each -> each.version() < 0)
                     .map(MachineNames::decode)
                     .reduce(MachineNames.NONE, MachineNames::plus);
-            return new Declarations(inForce, members, holders, names);
+            return new Declarations(
+                    inForce, members, holders, names, (flags & HAS_OUTPUTS) != 0 ? readFrom(source) : null);
         } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
             throw new IOException("the snapshot is damaged: its versions cannot be read", e);
         }

@@ -41,21 +41,18 @@ public final class LocalSchemas {
     private final @Nullable NamedMachines named;
     private final List<Layer> layers = new ArrayList<>();
     private final Declaration declaration;
+    private final OutputSchemas outputs;
     private @Nullable String setupRisk;
 
     @Inject
     LocalSchemas(ApplicationState application, NodeSettings settings, Peers peers) {
         this.machine = application.machine();
         this.named = application.stack().named().stream().findFirst().orElse(null);
-        Declaration whole = describe(application, settings.levels().application());
-        int bytes =
-                Declarations.declaring(settings.self(), whole, false).encode().length();
-        boolean fits = layers.isEmpty() || bytes <= peers.maxPayloadBytes();
-        this.declaration = fits ? whole : new Declaration(whole.version(), List.of());
-        if (!fits) {
+        int version = settings.levels().application();
+        this.declaration = unlessTooLarge(describe(application, version), settings, peers);
+        this.outputs = new OutputSchemas(unlessTooLarge(OutputSchemas.describe(application, version), settings, peers));
+        if (declaration.parts().isEmpty()) {
             layers.clear();
-            setupRisk = settings + " cannot check upgrades: the schemas of its types have " + bytes
-                    + " bytes. Raise the limit of the transport (maxFrameBytes) on all servers";
         }
     }
 
@@ -64,6 +61,18 @@ public final class LocalSchemas {
         this.machine = application.machine();
         this.named = null;
         this.declaration = describe(application, version);
+        this.outputs = new OutputSchemas(new Declaration(version, List.of()));
+    }
+
+    private Declaration unlessTooLarge(Declaration whole, NodeSettings settings, Peers peers) {
+        int bytes =
+                Declarations.declaring(settings.self(), whole, false).encode().length();
+        if (whole.parts().isEmpty() || bytes <= peers.maxPayloadBytes()) {
+            return whole;
+        }
+        setupRisk = settings + " cannot check upgrades: the schemas of its types have " + bytes
+                + " bytes. Raise the limit of the transport (maxFrameBytes) on all servers";
+        return new Declaration(whole.version(), List.of());
     }
 
     private Declaration describe(ApplicationState application, int version) {
@@ -90,6 +99,10 @@ public final class LocalSchemas {
         return declaration;
     }
 
+    public OutputSchemas outputs() {
+        return outputs;
+    }
+
     /** A warning if the schemas are too large to be declared. */
     public Optional<String> setupRisk() {
         return Optional.ofNullable(setupRisk);
@@ -109,7 +122,7 @@ public final class LocalSchemas {
     public Optional<MachineNames> unrecordedNames(Declarations declared, Levels levels) {
         return named == null || levels.features() < Levels.SHAPES
                 ? Optional.empty()
-                : declared.names().additionOf(named, declaration.version(), levels.application());
+                : declared.names().additionOf(named, declaration.version(), levels);
     }
 
     /** Throws an exception if this application has another first state machine than the recorded one. */
@@ -293,17 +306,6 @@ public final class LocalSchemas {
             throw new InvalidRequestException(
                     "this application declares version " + declaration.version() + ", and would misread " + what + ": "
                             + String.join("; ", new LinkedHashSet<>(conflicts)) + ". Nothing is lost. " + advice);
-        }
-    }
-
-    /** Passes the command schemas that are active at the next entries to the codecs. Null changes nothing. */
-    public void setActive(@Nullable Declaration inForce) {
-        if (inForce != null) {
-            for (Layer layer : layers) {
-                layer.types()
-                        .commandType()
-                        .ifPresent(type -> type.setActive(layer.in(inForce).commands()));
-            }
         }
     }
 

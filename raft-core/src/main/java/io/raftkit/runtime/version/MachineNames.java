@@ -3,6 +3,7 @@ package io.raftkit.runtime.version;
 import io.raftkit.machines.NamedMachines;
 import io.raftkit.machines.UnknownNames;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Levels;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,34 +19,41 @@ import java.util.stream.Stream;
  * @param first the names that have received the requests without a name; more than one after {@code restoredByName}
  * @param active the names that have been active
  * @param removed the names of {@code active} that are declared as removed
+ * @param retired the names whose removal is known to be active, from feature level 4 on. Release 0.10.0 has added a
+ *     name to {@code removed} even if the removal was rolled back
  */
-public record MachineNames(int version, Set<String> first, Set<String> active, Set<String> removed) {
-    static final MachineNames NONE = new MachineNames(0, Set.of(), Set.of(), Set.of());
+public record MachineNames(
+        int version, Set<String> first, Set<String> active, Set<String> removed, Set<String> retired) {
+    static final MachineNames NONE = new MachineNames(0, Set.of(), Set.of(), Set.of(), Set.of());
 
     private static final Bytes FIRST = Bytes.utf8("f");
     private static final Bytes ACTIVE = Bytes.utf8("a");
     private static final Bytes REMOVED = Bytes.utf8("r");
+    private static final Bytes RETIRED = Bytes.utf8("x");
 
     /** The names that come with the schemas of typed state machines. */
     static MachineNames besideSchemas(Declaration schemas) {
         List<String> names = schemas.parts().stream().map(MachineSchemas::name).toList();
         return names.isEmpty() || names.getFirst().isEmpty()
                 ? NONE
-                : new MachineNames(schemas.version(), Set.of(names.getFirst()), Set.copyOf(names), Set.of());
+                : new MachineNames(schemas.version(), Set.of(names.getFirst()), Set.copyOf(names), Set.of(), Set.of());
     }
 
     /**
      * The names that {@code own} adds to this record while an application version is active; empty if none. A member
      * with a later version does not know what the active one removes.
      */
-    Optional<MachineNames> additionOf(NamedMachines own, int ownVersion, int activeVersion) {
-        List<String> names = own.namesActiveIn(activeVersion);
-        boolean isActive = ownVersion == activeVersion;
+    Optional<MachineNames> additionOf(NamedMachines own, int ownVersion, Levels levels) {
+        List<String> names = own.namesActiveIn(levels.application());
+        boolean isActive = ownVersion == levels.application();
+        Set<String> gone = Set.copyOf(
+                active.stream().filter(name -> isActive && own.isRemoved(name)).toList());
         MachineNames addition = new MachineNames(
-                isActive ? activeVersion : version,
+                isActive ? ownVersion : version,
                 Set.of(names.getFirst()),
                 Set.copyOf(names),
-                isActive ? Set.copyOf(removedBy(own)) : Set.of());
+                gone,
+                levels.features() >= Levels.EVIDENCE ? gone : Set.of());
         return plus(addition).equals(this) ? Optional.empty() : Optional.of(addition);
     }
 
@@ -60,7 +68,7 @@ public record MachineNames(int version, Set<String> first, Set<String> active, S
                         + " change");
     }
 
-    /** Why {@code own} would lose the data of a state machine; empty if it would not. */
+    /** Why {@code own} would lose the data of a state machine, or bring removed data back; empty if it would not. */
     Optional<String> lossWith(NamedMachines own, int ownVersion) {
         if (ownVersion < version) {
             return Optional.empty(); // the version check stops an outdated node, with its own error
@@ -72,7 +80,12 @@ public record MachineNames(int version, Set<String> first, Set<String> active, S
                         ? "the state machine " + name + " is removed, but belongs to the active version " + version
                                 + ": raise applicationVersion, such as to " + (version + 1L)
                                 + ", so that a rollback stays possible until all members have removed it"
-                        : UnknownNames.lack(name));
+                        : UnknownNames.lack(name))
+                .or(() -> own.byName().keySet().stream()
+                        .filter(retired::contains)
+                        .findFirst()
+                        .map(name -> "the state machine " + name + " was removed from this cluster, and some members"
+                                + " may still store its data: give the new state machine another name"));
     }
 
     /** The names that {@code own} removes, and this record does not list as removed yet. */
@@ -92,7 +105,8 @@ public record MachineNames(int version, Set<String> first, Set<String> active, S
                 Math.max(version, other.version),
                 union(first, other.first),
                 union(active, other.active),
-                union(removed, other.removed));
+                union(removed, other.removed),
+                union(retired, other.retired));
     }
 
     private static Set<String> union(Set<String> some, Set<String> more) {
@@ -105,12 +119,17 @@ public record MachineNames(int version, Set<String> first, Set<String> active, S
         new TreeSet<>(first).forEach(name -> parts.add(new MachineSchemas(name, FIRST, Bytes.EMPTY)));
         new TreeSet<>(active).forEach(name -> parts.add(new MachineSchemas(name, ACTIVE, Bytes.EMPTY)));
         new TreeSet<>(removed).forEach(name -> parts.add(new MachineSchemas(name, REMOVED, Bytes.EMPTY)));
+        new TreeSet<>(retired).forEach(name -> parts.add(new MachineSchemas(name, RETIRED, Bytes.EMPTY)));
         return new Declaration(~version, List.copyOf(parts));
     }
 
     static MachineNames decode(Declaration stored) {
         return new MachineNames(
-                ~stored.version(), namesIn(stored, FIRST), namesIn(stored, ACTIVE), namesIn(stored, REMOVED));
+                ~stored.version(),
+                namesIn(stored, FIRST),
+                namesIn(stored, ACTIVE),
+                namesIn(stored, REMOVED),
+                namesIn(stored, RETIRED));
     }
 
     private static Set<String> namesIn(Declaration stored, Bytes set) {

@@ -80,7 +80,6 @@ public final class Rollout {
     /** Begins with the declarations and the configuration at the end of the log. */
     public void start(Declarations last, Configuration latest) {
         learn(last);
-        schemas.setActive(last.inForce()); // for a checkpoint, and for commands before the first declaration
         isNewMember = !latest.isOf(settings.self(), incarnation)
                 || (last.inForce() != null && !last.members().containsKey(settings.self()));
     }
@@ -91,6 +90,7 @@ public final class Rollout {
      * accepted until this node's version is active.
      */
     public void requireCompatibleWith(Declarations declared) {
+        schemas.outputs().requireCompatibleWith(declared);
         Declaration active = declared.inForce();
         if (active == null || active.equals(ofOldBackup)) {
             return;

@@ -118,12 +118,12 @@ final class Comparison {
                 add(Change.Kind.ADDITION, part(now, name));
             }
             List<String> names = namesOf(now, name);
-            if (isField(now, name) && names.stream().noneMatch(each -> isField(old, each))) {
+            if (now.hasField(name) && names.stream().noneMatch(each -> old.hasField(each))) {
                 gained.add(name);
             }
             if (isState
                     && now.kind() == Kind.RECORD
-                    && names.stream().filter(each -> isField(old, each)).count() > 1) {
+                    && names.stream().filter(each -> old.hasField(each)).count() > 1) {
                 add(
                         Change.Kind.CONFLICT,
                         part(now, name) + " would read several stored fields: " + names + ". Remove its @JsonAlias");
@@ -149,10 +149,6 @@ final class Comparison {
                 compare(from, to, part(now, name));
             }
         });
-    }
-
-    static boolean isField(Node owner, String name) {
-        return owner.reads(name) && !owner.has(name, Role.ALIAS);
     }
 
     /** The name of a field and its aliases. */

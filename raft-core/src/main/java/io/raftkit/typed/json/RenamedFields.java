@@ -3,7 +3,6 @@ package io.raftkit.typed.json;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import io.raftkit.model.Bytes;
 import io.raftkit.shapes.Schema.Node;
-import io.raftkit.shapes.StoredScope;
 import io.raftkit.typed.json.SnapshotFields.Unknown;
 import io.raftkit.typed.json.Tree.Token;
 import java.util.List;
@@ -11,10 +10,9 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * Finds renamed fields in a result or a stored value, which have no recorded schema. A field looks renamed if it is
+ * Finds renamed fields in the value of a map, which has no recorded schema. A field looks renamed if it is
  * unknown, its value is not null, zero, false or empty, and its record lacks a known field of the same JSON type. A
- * missing field that the writer may have omitted while it was unset is no evidence. In a result, that is any field but
- * a primitive, because the node may omit nulls although the client's mapper does not.
+ * missing field that the writer may have omitted while it was unset is no evidence.
  */
 final class RenamedFields {
     private static final Pattern ZERO = Pattern.compile("-?[0.]+([eE].*)?");
@@ -26,7 +24,7 @@ final class RenamedFields {
      *
      * @param rewritten encodes the value that was decoded from {@code stored}
      */
-    static void refuse(StoredScope scope, Format<?> format, Bytes stored, Supplier<Bytes> rewritten) {
+    static void refuse(Format<?> format, Bytes stored, Supplier<Bytes> rewritten) {
         LossyReadDetector found = format.losses(stored, new Tree.Builder());
         for (Unknown field : found.unknown()) {
             List<Token> tokens = found.valuesOf(field).stream()
@@ -38,7 +36,7 @@ final class RenamedFields {
                     .filter(name -> tokens.stream()
                             .anyMatch(
                                     token -> isWrittenAs(format, format.schema().typeOf(field.owner(), name), token)))
-                    .filter(name -> isExpected(scope, format, field.owner(), name))
+                    .filter(name -> isExpected(format, field.owner(), name))
                     .filter(name -> isWritten(format, rewritten, field.owner(), name))
                     .toList();
             if (!successors.isEmpty()) {
@@ -68,11 +66,8 @@ final class RenamedFields {
     }
 
     /** Whether the reader's declarations demand that a writer which knows the field always writes it. */
-    private static boolean isExpected(StoredScope scope, Format<?> format, Node owner, String field) {
+    private static boolean isExpected(Format<?> format, Node owner, String field) {
         boolean isPrimitive = ScalarTypes.isPrimitive(format.schema().typeOf(owner, field));
-        if (scope == StoredScope.RESULT && !isPrimitive) {
-            return false;
-        }
         Shape shape = format.shapeOf(owner);
         Include inclusion = shape.inclusion(field);
         return !shape.ignoresUnknown()

@@ -36,7 +36,7 @@ final class SnapshotFields {
             return owner.parts().entrySet().stream()
                     .filter(part -> includesSince || !part.getValue().detail().equals(SchemaAnalysis.SPARSE))
                     .map(Map.Entry::getKey)
-                    .filter(field -> Comparison.isField(owner, field) && !snapshot.hasSeen(owner, field))
+                    .filter(field -> owner.hasField(field) && !snapshot.hasSeen(owner, field))
                     .toList();
         }
 

@@ -43,10 +43,10 @@ class MachineNamesTest {
 
     @Test
     void snapshotHasTheNamesAsADeclarationOfNoMember() throws IOException {
-        MachineNames names = new MachineNames(2, Set.of("a"), Set.of("a", "b", "c"), Set.of("b"));
+        MachineNames names = new MachineNames(2, Set.of("a"), Set.of("a", "b", "c"), Set.of("b"), Set.of("b"));
         ByteArrayOutputStream written = new ByteArrayOutputStream();
 
-        new Declarations(null, Map.of(), Set.of(), names).writeTo(new DataOutputStream(written));
+        new Declarations(null, Map.of(), Set.of(), names, null).writeTo(new DataOutputStream(written));
         Declarations read = Declarations.readFrom(new DataInputStream(new ByteArrayInputStream(written.toByteArray())));
 
         assertThat(read.names()).isEqualTo(names);
