@@ -80,7 +80,6 @@ public final class Rollout {
     /** Begins with the declarations and the configuration at the end of the log. */
     public void start(Declarations last, Configuration latest) {
         learn(last);
-        schemas.setActive(last.inForce()); // for a checkpoint, and for commands before the first declaration
         isNewMember = !latest.isOf(settings.self(), incarnation)
                 || (last.inForce() != null && !last.members().containsKey(settings.self()));
     }
@@ -91,6 +90,7 @@ public final class Rollout {
      * accepted until this node's version is active.
      */
     public void requireCompatibleWith(Declarations declared) {
+        schemas.outputs().requireCompatibleWith(declared);
         Declaration active = declared.inForce();
         if (active == null || active.equals(ofOldBackup)) {
             return;
@@ -98,8 +98,8 @@ public final class Rollout {
         if (active.version() < own.version()
                 && !settings.holdsVersion()
                 && declared.members().values().stream().allMatch(own::equals)
-                && !schemas.conflictsInCommands(active).isEmpty()) {
-            schemas.requireRestorable(active);
+                && !schemas.conflictsInActiveCommands(active).isEmpty()) {
+            schemas.requireRestorable(active, true);
             ofOldBackup = active;
         } else {
             schemas.requireCompatibleWith(active);
@@ -175,9 +175,7 @@ public final class Rollout {
     /** Whether this node's wrong state holds back a version that takes no snapshots until it is active. */
     public boolean blocksOwnRebuild(Configuration configuration) {
         return condition.now().isProvenWrong()
-                && schemas.objectionToSnapshot(
-                                configuration.levels(), view.all().inForce())
-                        != null;
+                && schemas.objectionToSnapshot(configuration.levels(), view.all()) != null;
     }
 
     public boolean isReleased() {

@@ -37,16 +37,16 @@ class MachineNamesTest {
     void schemasRevealAChangeBeforeAnyNameIsRecorded() {
         assertThat(besideSchemas("a", "b").conflictWith(named("a", "b"))).isEmpty();
         assertThat(besideSchemas("a", "b").conflictWith(named("b", "a"))).isPresent();
-        assertThat(besideSchemas("a", "b").conflictWith(named("a", "c"))).isPresent();
+        assertThat(besideSchemas("a", "b").lossWith(named("a", "c"), 0)).isPresent();
         assertThat(besideSchemas("").conflictWith(named("a", "b"))).isEmpty();
     }
 
     @Test
     void snapshotHasTheNamesAsADeclarationOfNoMember() throws IOException {
-        MachineNames names = new MachineNames(2, Set.of("a"), Set.of("a", "b", "c"), Set.of("b"));
+        MachineNames names = new MachineNames(2, Set.of("a"), Set.of("a", "b", "c"), Set.of("b"), Set.of("b"));
         ByteArrayOutputStream written = new ByteArrayOutputStream();
 
-        new Declarations(null, Map.of(), Set.of(), names).writeTo(new DataOutputStream(written));
+        new Declarations(null, Map.of(), Set.of(), names, null).writeTo(new DataOutputStream(written));
         Declarations read = Declarations.readFrom(new DataInputStream(new ByteArrayInputStream(written.toByteArray())));
 
         assertThat(read.names()).isEqualTo(names);
