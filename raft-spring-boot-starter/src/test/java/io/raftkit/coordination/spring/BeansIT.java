@@ -46,7 +46,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -216,24 +215,25 @@ class BeansIT {
         return applications.start(beans, Stream.concat(usual, Stream.of(more)).toArray(String[]::new));
     }
 
-    @ParameterizedTest
-    @CsvSource({"true, ab", "false, b"})
-    void instanceWithoutTheBeanDropsItsStateOnlyIfTold(boolean replicatesBean, String expected) {
+    @Test
+    void beanIsLeftOutOnlyIfDeclaredAndReturnsWhileThatIsHeld() {
         try (var first = startAlone(Host.class)) {
             note(first, "a");
-        }
-        try (var without =
-                startAlone(Plain.class, "settings.application-version=1", "replicate-bean=" + replicatesBean)) {
-            Coordination coordination = without.getBean(Coordination.class);
-            coordination.counter("runs").incrementAndGet();
-            coordination.server().node().snapshot().join();
+            first.getBean(Coordination.class).server().node().snapshot().join();
         }
 
-        assertThat(note(startAlone(Host.class), "b")).isEqualTo(expected);
+        assertThatThrownBy(() -> startAlone(Plain.class, "settings.application-version=1"))
+                .hasStackTraceContaining("raftkit.coordination.replicate-bean=false");
+        try (var without = startAlone(
+                Plain.class, "settings.application-version=2", "settings.hold-version=true", "replicate-bean=false")) {
+            without.getBean(Coordination.class).counter("runs").incrementAndGet();
+        }
+
+        assertThat(note(startAlone(Host.class), "b")).isEqualTo("ab");
     }
 
     @Test
-    void rollbackOfAnUnusedBeanNamesThePropertyWithWhichItWorks() throws InterruptedException {
+    void rollbackOfAnActiveBeanNamesThePageThatDescribesIt() throws InterruptedException {
         try (var added = startAlone(Host.class)) {
             Coordination coordination = added.getBean(Coordination.class);
             await(() -> coordination
@@ -247,15 +247,17 @@ class BeansIT {
             coordination.counter("runs").incrementAndGet();
         }
 
-        try (var refused = startAlone(Plain.class)) {
-            assertThat(refused.getBean(Coordination.class)
-                            .server()
-                            .node()
-                            .failure()
-                            .orElseThrow())
-                    .hasStackTraceContaining("raftkit.coordination.settings.application-version=1");
-        }
-        var back = startAlone(Plain.class, "settings.application-version=1");
+        assertThatThrownBy(() -> {
+                    try (var refused = startAlone(Plain.class)) {
+                        throw refused.getBean(Coordination.class)
+                                .server()
+                                .node()
+                                .failure()
+                                .orElseThrow();
+                    }
+                })
+                .hasStackTraceContaining("VERSIONS.md#revert-an-active-version");
+        var back = startAlone(Plain.class, "settings.application-version=2", "replicate-bean=false");
         assertThat(back.getBean(Coordination.class).counter("runs").get()).isEqualTo(1);
     }
 
