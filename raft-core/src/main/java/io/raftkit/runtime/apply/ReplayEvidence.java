@@ -72,6 +72,7 @@ final class ReplayEvidence {
     /** Whether the state was equal at the last comparison after the {@link #mismatch}. */
     private boolean isHarmless;
 
+    private boolean hasDiffered;
     private boolean hasAccepted;
     private @Nullable Round running;
     private @Nullable Round lastTestified;
@@ -116,9 +117,9 @@ final class ReplayEvidence {
         return hasAccepted || (mismatch != null && isHarmless);
     }
 
-    /** Whether all claims so far have confirmed the results and events. */
+    /** Whether no results or events so far have differed from a claim, not even from a disputed one. */
     boolean agreesWithClaims() {
-        return mismatch == null && otherStateAt == 0;
+        return !hasDiffered && otherStateAt == 0;
     }
 
     /** Forgets all, because another state has replaced that of the replay. */
@@ -145,6 +146,7 @@ final class ReplayEvidence {
             case Claim claim
             when mismatch == null && counts(claim, entry) -> {
                 Mismatch found = claim.mismatchWith(checksums, table.settledTo());
+                hasDiffered |= found != null;
                 hasAccepted |= found != null && isAccepted(entry.timestamp());
                 mismatch = isAccepted(entry.timestamp()) ? null : found;
             }
