@@ -163,9 +163,12 @@ class VersionsGuideTest {
     }
 
     @Test
-    void renamedFieldOfAResultNeedsItsOldName() {
+    void clientThatIsUpgradedFirstReadsARenamedFieldAsUnsetUnlessItIsRequired() {
+        record Required(@JsonProperty(required = true) long cents) {}
+
         assertThat(oldResultAs(Renamed.class)).isEqualTo(new Renamed(5));
-        assertThatThrownBy(() -> oldResultAs(Cents.class)).hasMessageContainingAll("amount", "cents");
+        assertThat(oldResultAs(Cents.class)).isEqualTo(new Cents(0));
+        assertThatThrownBy(() -> oldResultAs(Required.class)).hasMessageContaining("cents");
     }
 
     private static <R> R oldResultAs(Class<R> type) {
