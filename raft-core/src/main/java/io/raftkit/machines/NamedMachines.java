@@ -8,20 +8,26 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** The state machines that {@code StateMachines} wraps. A node finds this list through {@link MachineStack}. */
 public final class NamedMachines extends AbstractList<StateMachine> implements RiskSource {
     private final StateMachine owner;
     private final List<NamedMachine> parts;
     private final Runnable share;
-    private final AbsentMachines absent;
+    private final UnknownNames unknown;
+    private final boolean isRestoredByName;
 
-    public NamedMachines(StateMachine owner, Collection<NamedMachine> parts, Runnable share, AbsentMachines absent) {
+    public NamedMachines(
+            StateMachine owner,
+            Collection<NamedMachine> parts,
+            Runnable share,
+            UnknownNames unknown,
+            boolean isRestoredByName) {
         this.owner = owner;
         this.parts = List.copyOf(parts);
         this.share = share;
-        this.absent = absent;
+        this.unknown = unknown;
+        this.isRestoredByName = isRestoredByName;
     }
 
     /**
@@ -70,19 +76,14 @@ public final class NamedMachines extends AbstractList<StateMachine> implements R
                 .toList();
     }
 
-    /** The names that the log or a snapshot has, and this server lacks. Call it on the apply loop. */
-    public List<String> absentNames() {
-        return absent.names();
-    }
-
     /** Whether the application has declared that the state machine with this name is gone. */
     public boolean isRemoved(String name) {
-        return absent.isRemoved(MachinePrefix.of(name));
+        return unknown.isRemoved(MachinePrefix.of(name));
     }
 
-    /** Whether the application accepts other names and another order. Every name then counts as removed. */
+    /** Whether the application accepts another first state machine. */
     public boolean isRestoredByName() {
-        return absent.isRemoved(parts.getFirst().address());
+        return isRestoredByName;
     }
 
     /**
@@ -90,7 +91,7 @@ public final class NamedMachines extends AbstractList<StateMachine> implements R
      * reaches the log.
      */
     void namesAreChecked() {
-        absent.namesAreChecked();
+        unknown.areChecked();
     }
 
     boolean hasInForce(MachinePrefix address, int applicationVersion) {
@@ -109,8 +110,6 @@ public final class NamedMachines extends AbstractList<StateMachine> implements R
 
     @Override
     public List<Risk> risks() {
-        return Stream.concat(parts.stream(), Stream.of(absent))
-                .flatMap(part -> part.risks().stream())
-                .toList();
+        return parts.stream().flatMap(part -> part.risks().stream()).toList();
     }
 }
