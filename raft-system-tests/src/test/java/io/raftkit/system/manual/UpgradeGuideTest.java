@@ -3,6 +3,7 @@ package io.raftkit.system.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.testkit.upgrade.Application;
 import io.raftkit.testkit.upgrade.Upgrade;
@@ -64,6 +65,7 @@ class UpgradeGuideTest {
     }
 
     static final class FreeBank extends Balance<FreeBank.Deposit> {
+        @JsonIgnoreProperties("fee")
         record Deposit(long amount) {}
 
         FreeBank() {
