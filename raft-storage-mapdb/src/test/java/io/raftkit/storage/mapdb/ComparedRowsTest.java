@@ -62,7 +62,7 @@ class ComparedRowsTest {
 
     private final VirtualCluster cluster = new VirtualCluster();
     private final List<MapDbState> states = new ArrayList<>();
-    private final Map<String, Bank> banks = new HashMap<>();
+    private final List<Bank> banks = new ArrayList<>();
 
     private static final class Bank extends MapDbStateMachine {
         private final Serializer<Long> amounts;
@@ -104,7 +104,7 @@ class ComparedRowsTest {
     private RaftNode depositWith(Serializer<Long> amounts, Consumer<Bank> change) {
         for (String id : IDS) {
             Bank bank = new Bank(newState(), amounts);
-            banks.put(id, bank);
+            banks.add(bank);
             cluster.start(
                     id,
                     node -> node.members(
@@ -112,7 +112,7 @@ class ComparedRowsTest {
                             .stateMachine(bank));
         }
         cluster.pass(Duration.ofSeconds(5));
-        change.accept(banks.get("n3"));
+        change.accept(banks.getLast());
         deposit();
         return cluster.node("n3");
     }
@@ -138,7 +138,7 @@ class ComparedRowsTest {
         assertThat(wrong.health().reason()).contains("n3 differs from n1 and n2", "is outvoted");
         assertThatThrownBy(() -> cluster.get(wrong.query(Bytes.EMPTY))).hasMessageContaining("read at another server");
 
-        banks.get("n3").deposit = 50;
+        banks.getLast().deposit = 50;
         cluster.get(wrong.rebuildState());
         deposit();
         assertAllServe("100");
