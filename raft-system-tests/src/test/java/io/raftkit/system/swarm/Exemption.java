@@ -14,6 +14,9 @@ public enum Exemption {
     WRONG_MAJORITY(
             "a correct member is outvoted by a majority that was wrong before the first mismatch",
             "operations/OPERATIONS.md#replicas-differ"),
+    COPY_IS_NO_WITNESS(
+            "a wrong member is not outvoted, because a voter got a snapshot before the states were compared",
+            "operations/OPERATIONS.md#replicas-differ"),
     UNSEEN_DIFFERENCE(
             "states differ without an alarm, because no compared result has shown it",
             "reference/LIMITATIONS.md#bugs-in-a-state-machine"),

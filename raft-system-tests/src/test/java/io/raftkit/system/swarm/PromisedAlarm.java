@@ -21,10 +21,12 @@ final class PromisedAlarm {
     private final SplittableRandom random;
     private final Replica odd;
     private final List<Replica> others;
+    private final long commonFrom;
     private final boolean isExact;
     private final boolean mustBeOutvoted;
 
-    private PromisedAlarm(Swarm swarm, Group group, boolean outvotesByResults) {
+    private PromisedAlarm(Swarm swarm, Group group, boolean outvotesByResults, long commonFrom) {
+        this.commonFrom = commonFrom;
         this.swarm = swarm;
         this.group = group;
         this.random = swarm.newRandom();
@@ -43,12 +45,13 @@ final class PromisedAlarm {
         swarm.operator.differences.compareData(group); // ends earlier decisions, as the runbook's last step does
         swarm.operator.makeHealthy();
         enterCommonRun(swarm, group); // a removed member may rejoin meanwhile
+        long commonFrom = group.commitIndex();
         if (Divergence.isHashed(swarm)) { // a copied or accepted state is a witness only once all have agreed on it
             swarm.passHeartbeats(Divergence.HEARTBEATS_UNTIL_HASHED);
             swarm.operator.makeHealthy();
         }
         if (swarm.members(group).stream().allMatch(Replica::isCorrect)) {
-            new PromisedAlarm(swarm, group, outvotesByResults).diverge();
+            new PromisedAlarm(swarm, group, outvotesByResults, commonFrom).diverge();
         } else {
             Divergence.requireEqualStates(swarm); // a member has rejoined with a wrong state
         }
@@ -64,7 +67,12 @@ final class PromisedAlarm {
                     group,
                     Divergence.IS_NOTICED,
                     odd + " is not reported or outvoted",
-                    () -> mustBeOutvoted ? DivergenceRepair.isOutvoted(node()) : isAnyReported());
+                    () -> mustBeOutvoted && !lacksWitness()
+                            ? DivergenceRepair.isOutvoted(node())
+                            : isAnyReported() || (lacksWitness() && !Divergence.statesDiffer(swarm, group)));
+            if (lacksWitness()) {
+                return;
+            }
             if (mustBeOutvoted) {
                 requireContainment();
             }
@@ -96,6 +104,13 @@ final class PromisedAlarm {
         if (swarm.members(group).stream().anyMatch(member -> member.copiedAt >= start)) {
             enterCommonRun(swarm, group); // timers have moved the log on while a member fetched a snapshot
         }
+    }
+
+    /** With few trailing entries, a healthy member may get the leader's snapshot at any time. */
+    private boolean lacksWitness() {
+        return swarm.exempts(
+                Exemption.COPY_IS_NO_WITNESS,
+                swarm.members(group).stream().anyMatch(member -> member.copiedAt >= commonFrom));
     }
 
     private boolean isAnyReported() {
