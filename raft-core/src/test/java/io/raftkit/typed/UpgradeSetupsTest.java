@@ -14,6 +14,7 @@ import io.raftkit.memory.MemoryLogStore;
 import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
+import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.model.Risk;
@@ -163,7 +164,7 @@ class UpgradeSetupsTest extends DepositVersions {
         isOnDisk = true;
         begin(FEE, new WithFee.Deposit(100, 10));
 
-        restartAll(PLAIN, 2);
+        restartAll(REDUCED, 2);
 
         assertAllHave(90);
     }
@@ -188,13 +189,13 @@ class UpgradeSetupsTest extends DepositVersions {
         isOnDisk = onDisk;
         begin(FEE, new WithFee.Deposit(100, 10));
         roll(FEE, 2);
-        roll(PLAIN, 3);
+        roll(REDUCED, 3);
         withoutSource("n4");
 
-        assertStopped(start("n4", PLAIN, 3), "fee");
-        assertStopped(restart("n4", PLAIN, 3), "fee");
+        assertStopped(start("n4", REDUCED, 3), "fee");
+        assertStopped(restart("n4", REDUCED, 3), "fee");
         settings = builder -> builder;
-        restart("n4", PLAIN, 3);
+        restart("n4", REDUCED, 3);
 
         assertThat(balance("n4")).isEqualTo(90);
     }
@@ -202,12 +203,12 @@ class UpgradeSetupsTest extends DepositVersions {
     @Test
     void wipedMemberStaysNewUntilItHasDeclared() {
         begin(FEE, new WithFee.Deposit(100, 10));
-        roll(PLAIN, 2);
+        roll(REDUCED, 2);
         cluster.awaitLeaderOtherThan("n3");
         cluster.stop("n3");
         cluster.wipe("n3");
         withoutSource("n3");
-        RaftNode node = start("n3", PLAIN, 2);
+        RaftNode node = start("n3", REDUCED, 2);
         cluster.pass(ELECTION_TIMEOUT.multipliedBy(5));
         var _ = cluster.leader()
                 .administration()
@@ -217,7 +218,7 @@ class UpgradeSetupsTest extends DepositVersions {
                         .with(Suffrage.LEARNER)));
 
         assertStopped(node, "fee");
-        assertStopped(restart("n3", PLAIN, 2), "fee");
+        assertStopped(restart("n3", REDUCED, 2), "fee");
     }
 
     @Test
@@ -225,21 +226,21 @@ class UpgradeSetupsTest extends DepositVersions {
         begin(PLAIN, new Plain.Deposit(100));
         roll(FEE_SINCE, 2);
         propose("n1", FEE_SINCE, new Marked.Deposit(100, 10));
-        roll(PLAIN, 3);
+        roll(REDUCED, 3);
         withoutSource("n4");
 
-        assertStopped(start("n4", PLAIN, 3), "fee");
+        assertStopped(start("n4", REDUCED, 3), "fee");
     }
 
     @Test
     void clusterWithoutSnapshotsGainsAMemberAfterAnUnusedFieldIsRemoved() {
         settings = builder -> builder.snapshotPolicy(since -> false);
         begin(TIP, new WithTip.Deposit(100, 10));
-        roll(PLAIN, 2);
+        roll(REDUCED, 2);
         settings = builder -> builder.snapshotPolicy(since -> false)
                 .transport(cluster.losing("n4", Message.RequestState.class::isInstance));
 
-        join(PLAIN, 2);
+        join(REDUCED, 2);
 
         assertThat(balance("n4")).isEqualTo(100);
     }
@@ -249,7 +250,7 @@ class UpgradeSetupsTest extends DepositVersions {
         ids = List.of("n1");
         begin(TIP, new WithTip.Deposit(100, 10));
 
-        roll(PLAIN, 2);
+        roll(REDUCED, 2);
         roll(FEE_SINCE, 3);
         roll(FEE_SINCE, 3);
 
@@ -318,6 +319,7 @@ class UpgradeSetupsTest extends DepositVersions {
 
     @Test
     void nodeThatCannotApplyItsDeclarationDoesNotRepeatIt() {
+        features = Levels.SHAPES; // a node makes only one declaration
         begin(PLAIN, new Plain.Deposit(100));
         cluster.awaitLeaderOtherThan("n3");
         AtomicInteger declarations = new AtomicInteger();
