@@ -25,8 +25,9 @@ import org.junit.jupiter.api.DynamicTest;
  * <p>Every search starts at seed 0. A search that takes over a minute is reported, but does not fail, because its time
  * depends on the machine.
  *
- * <p>{@code -Draftkit.planted=NAME} tests one bug, {@code -Draftkit.planted.seeds=N} sets the number of seeds. {@code
- * -Draftkit.planted.findings=N} continues until N seeds have found the bug, which shows how rare it is.
+ * <p>{@code -Draftkit.planted=NAME,NAME} tests only these bugs, {@code -Draftkit.planted.seeds=N} sets the number of
+ * seeds. {@code -Draftkit.planted.findings=N} continues until N seeds have found the bug, which shows how
+ * rare it is.
  */
 final class PlantedBugs {
     static final Path CORE = Path.of("src/test/resources/planted/core");
@@ -74,12 +75,11 @@ final class PlantedBugs {
 
     /** Returns a test for each bug. */
     Stream<DynamicTest> areFound() {
-        String only = System.getProperty("raftkit.planted");
-        assertThat(only == null || exists(only))
-                .as("a planted bug with the name %s", only)
-                .isTrue();
+        String names = System.getProperty("raftkit.planted");
+        List<String> only = names == null ? List.of() : List.of(names.split(",", -1));
+        assertThat(only).as("names of planted bugs").allMatch(PlantedBugs::exists);
         return bugs.stream()
-                .filter(bug -> only == null || only.equals(bug.name()))
+                .filter(bug -> only.isEmpty() || only.contains(bug.name()))
                 .map(bug -> DynamicTest.dynamicTest(bug.name(), () -> isFound(bug)));
     }
 

@@ -1,5 +1,6 @@
 package io.raftkit.system.swarm;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.raftkit.model.Bytes;
 import io.raftkit.typed.Codec;
 import io.raftkit.typed.JsonCodec;
@@ -102,6 +103,7 @@ record Release<C extends Release.Command, S extends Release.State<S>>(
         }
     }
 
+    @JsonIgnoreProperties("waiting")
     record StateWithoutWaiting(Books books, Accounts accounts) implements State<StateWithoutWaiting> {
         @Override
         public StateWithoutWaiting after(Command command, Books next) {
