@@ -104,8 +104,9 @@ class ForeignCursorTest {
                                 Stream.of(ALL).map(VirtualCluster::endpoint).toList())
                         .transport(cluster.losing(
                                 id, message -> message instanceof Message.ReadIndex && reads.incrementAndGet() < 0)));
-        long last = write("a");
+        write("a");
         cluster.pass(Duration.ofSeconds(5));
+        long last = cluster.leader().status().lastIndex();
         reads.set(0);
 
         CompletableFuture<List<Published>> next = node.events(last);

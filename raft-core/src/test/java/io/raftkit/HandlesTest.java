@@ -13,6 +13,7 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.Levels;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.session.SessionRequest;
+import io.raftkit.spi.CompleteCapture;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -37,8 +38,10 @@ class HandlesTest {
     }
 
     private void start(String id, UnaryOperator<RaftNodeBuilder> settings) {
-        cluster.start(id, builder -> settings.apply(builder.members(MEMBERS)));
+        cluster.start(id, builder -> settings.apply(builder.members(MEMBERS).stateMachine(new MayBeEmpty())));
     }
+
+    private static final class MayBeEmpty extends Text implements CompleteCapture {}
 
     /** Starts the cluster, and opens a session at n1. */
     private Session start(int features) {

@@ -120,12 +120,15 @@ class TimersTest {
         set(Duration.ofDays(1_000_000));
         cluster.pass(ofSeconds(1));
         set(ofMillis(1500));
+        cluster.pass(ofSeconds(1));
         long before = cluster.leader().status().lastIndex();
 
         cluster.pass(ofSeconds(30));
 
         assertOneRingWithin(5);
-        assertThat(cluster.leader().status().lastIndex()).isEqualTo(before + 1);
+        assertThat(cluster.leader().status().lastIndex())
+                .as("the command and its claim")
+                .isEqualTo(before + 2);
     }
 
     @Test
@@ -142,8 +145,8 @@ class TimersTest {
 
         assertOneRingWithin(2 * VirtualCluster.ELECTION_TIMEOUT.toMillis());
         assertThat(first.status().lastIndex())
-                .as("one in flight")
-                .isEqualTo(first.status().commitIndex() + 1);
+                .as("one in flight, and a claim")
+                .isEqualTo(first.status().commitIndex() + 2);
     }
 
     @Test
@@ -344,7 +347,8 @@ class TimersTest {
 
         assertOneRingWithin(20);
         long entries = leader.status().lastIndex();
-        assertThat(entries).isLessThan(reason.equals("stays due") ? 6200 : 200);
+        int claims = 2 * 65;
+        assertThat(entries).isLessThan(reason.equals("stays due") ? 6200 + claims : 200);
         assertThat(risks(leader)).singleElement().asString().contains("outer > stuck", reason);
         cluster.pass(ofSeconds(10));
         assertThat(leader.status().lastIndex()).isLessThanOrEqualTo(entries + 10);

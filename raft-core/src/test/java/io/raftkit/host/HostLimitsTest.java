@@ -144,7 +144,10 @@ class HostLimitsTest {
                 public Capture capture() {
                     most = Math.max(most, ++open);
                     total++;
-                    return target -> open--;
+                    return target -> {
+                        target.write(0);
+                        open--;
+                    };
                 }
             };
         }

@@ -55,7 +55,6 @@ public final class SingleNode {
                 Bootstrap.AFTER_INIT,
                 false,
                 MemberPolicy.NONE,
-                Duration.ZERO,
-                Instant.MIN);
+                new NodeSettings.Restarts(Duration.ZERO, Instant.MIN));
     }
 }

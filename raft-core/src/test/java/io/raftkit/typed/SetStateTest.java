@@ -12,6 +12,7 @@ import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -116,6 +117,11 @@ class SetStateTest {
         RaftNode other = cluster.start(
                 "n2",
                 builder -> builder.members("n2=n2").stateMachine(PROTOCOL.stateMachine(new Holder<String>("") {
+                    @Override
+                    public List<?> wrappedStateMachines() {
+                        return List.of();
+                    }
+
                     @Override
                     public String apply(ApplyContext context, String command) {
                         assertThatIllegalStateException().isThrownBy(() -> notes.set(command));

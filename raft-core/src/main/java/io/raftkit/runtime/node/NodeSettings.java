@@ -32,8 +32,6 @@ import org.jspecify.annotations.Nullable;
  * @param bootstrap when the node, if its stores are empty, may begin a new cluster
  * @param holdsVersion whether a new version of the application becomes active only after an operator has confirmed it
  * @param memberPolicy how it replaces and removes silent members while it leads
- * @param checkpointTimeout how long a clean stop may take to save the state; zero for no checkpoints
- * @param acceptResultsBefore a replay may give other results to the entries before this time
  */
 public record NodeSettings(
         GroupId group,
@@ -51,8 +49,15 @@ public record NodeSettings(
         Bootstrap bootstrap,
         boolean holdsVersion,
         MemberPolicy memberPolicy,
-        Duration checkpointTimeout,
-        Instant acceptResultsBefore) {
+        Restarts restarts) {
+    /**
+     * How the state outlasts a change of the build.
+     *
+     * @param checkpointTimeout how long a clean stop may take to save the state; zero for no checkpoints
+     * @param acceptResultsBefore a replay may give other results to the entries before this time
+     */
+    public record Restarts(Duration checkpointTimeout, Instant acceptResultsBefore) {}
+
     public NodeSettings {
         members = List.copyOf(members);
         long named = members.stream().map(Endpoint::id).distinct().count();
@@ -85,8 +90,7 @@ public record NodeSettings(
                 bootstrap,
                 holdsVersion,
                 memberPolicy,
-                checkpointTimeout,
-                acceptResultsBefore);
+                restarts);
     }
 
     /** These settings, with the limits of a host. */
@@ -107,8 +111,7 @@ public record NodeSettings(
                 bootstrap,
                 holdsVersion,
                 memberPolicy,
-                checkpointTimeout,
-                acceptResultsBefore);
+                restarts);
     }
 
     /** Whether the node, if its stores are empty, waits for an existing cluster instead of bootstrapping one. */
@@ -118,7 +121,11 @@ public record NodeSettings(
 
     /** Whether a replay may give other results to an entry with this timestamp. */
     public boolean acceptsResultsAt(long timestamp) {
-        return Instant.ofEpochMilli(timestamp).isBefore(acceptResultsBefore);
+        return Instant.ofEpochMilli(timestamp).isBefore(restarts.acceptResultsBefore());
+    }
+
+    public Duration checkpointTimeout() {
+        return restarts.checkpointTimeout();
     }
 
     /** The id and address of this node. */

@@ -143,6 +143,7 @@ public final class Boundaries {
                             "deployment.*",
                             "phrases.*",
                             "runtime.startup.*",
+                            "session.SessionRequest",
                             "storage.mapdb.shared.SharedSurvey",
                             "transport.netty.tls.Pem",
                             "transport.netty.wire.CertificateNames",

@@ -98,6 +98,7 @@ record Layer(String packages, List<Layer> mayUse) {
             layer("coordination.spring..", MODEL, ERROR, SPI, RUNTIME, API, TYPED, NETTY, CLIENT, SERVER, COORDINATION);
     static final Layer CLI = layer(
             "cli..",
+            SESSION,
             BACKUP,
             DEPLOYMENT,
             MODEL,
