@@ -87,7 +87,7 @@ class LifetimesTest {
         machines.pass(Duration.ofMillis(400));
         assertThat(seen).containsExactly("x=1", "x=");
         machines.pass(LIFETIME);
-        assertThat(follower.node().status().lastIndex()).isEqualTo(before + 1);
+        assertThat(follower.node().status().lastIndex()).as("with a claim").isEqualTo(before + 2);
     }
 
     @Test

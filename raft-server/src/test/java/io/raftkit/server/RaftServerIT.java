@@ -450,7 +450,7 @@ class RaftServerIT {
                 .contains(
                         "'version':'" + RaftKitVersion.current(),
                         "'clusterId':'" + server.node().status().configuration().clusterId(),
-                        "'featureLevel':3,'applicationVersion':7",
-                        "'supportedFeatureLevel':3,'supportedApplicationVersion':7");
+                        "'featureLevel':4,'applicationVersion':7",
+                        "'supportedFeatureLevel':4,'supportedApplicationVersion':7");
     }
 }

@@ -150,7 +150,9 @@ class StateSpaceTest {
         put(node, 60, 60);
         disk.limit(disk.used() + 100 * KIB);
 
-        assertThat(entriesAfterCommit(node)).isLessThanOrEqualTo(60);
+        assertThat(entriesAfterCommit(node))
+                .as("the last commands, and their claim")
+                .isLessThanOrEqualTo(60 + 1);
     }
 
     @Test
