@@ -261,9 +261,9 @@ final class ReplayCheck {
                 Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);
         return new ReplayGuard.Stop(settings + " does not serve, because its replay " + evidence.contradiction()
                 + ", and neither a checkpoint nor another member has the earlier state. Nothing is lost. Either start"
-                + " the previous build and stop it cleanly, or take a snapshot with it, which saves that state. Or accept"
-                + " the new results: start each member with acceptResultsBefore=" + now + " or a later time. To change"
-                + " what a command does, raise applicationVersion, and guard the change by"
+                + " the previous build and stop it cleanly, or take a snapshot with it, which saves that state. Or"
+                + " accept the new results: start each member with acceptResultsBefore=" + now + " or a later time. To"
+                + " change what a command does, raise applicationVersion, and guard the change by"
                 + " context.applicationVersion(). See docs/operations/RECOVERY.md#a-replay-contradicts-the-log");
     }
 

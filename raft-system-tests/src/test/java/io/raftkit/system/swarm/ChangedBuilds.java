@@ -11,8 +11,8 @@ import java.util.Objects;
  * A build gives the commands in the log another effect, and keeps its version. It reaches one machine of a healthy
  * cluster or all at once, after clean stops or kills. In a declared state, the change may show in no result.
  *
- * <p>No replica may serve, save or publish such a replay. It takes its checkpoint or a peer's snapshot, or it stops. The
- * operator then starts the previous build and stops it cleanly, or accepts the new results.
+ * <p>No replica may serve, save or publish such a replay. It takes its checkpoint or a peer's snapshot, or it stops.
+ * The operator then starts the previous build and stops it cleanly, or accepts the new results.
  */
 final class ChangedBuilds extends Feature {
     static final String NEVER_SHOWS = "Contradicted Replays Never Show";

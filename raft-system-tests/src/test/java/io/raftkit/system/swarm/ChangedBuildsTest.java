@@ -13,7 +13,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The checks of changed builds and hidden differences pass without earlier faults, with and without a declared state. */
+/** The checks of changed builds and hidden differences pass in a cluster that has had no faults. */
 class ChangedBuildsTest {
     static LongStream seeds() {
         return LongStream.range(0, Long.getLong("raftkit.seeds", 24));

@@ -67,7 +67,7 @@ final class PromisedAlarm {
                     group,
                     Divergence.IS_NOTICED,
                     odd + " is not reported or outvoted",
-                    () -> mustBeOutvoted && !lacksWitness()
+                    () -> (mustBeOutvoted && !lacksWitness())
                             ? DivergenceRepair.isOutvoted(node())
                             : isAnyReported() || (lacksWitness() && !Divergence.statesDiffer(swarm, group)));
             if (lacksWitness()) {
