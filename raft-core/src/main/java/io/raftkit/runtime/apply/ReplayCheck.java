@@ -35,14 +35,17 @@ import org.jspecify.annotations.Nullable;
  *            |                                                  |  a contradiction       | is disputed
  * </pre>
  *
- * <p>Later entries may excuse a contradiction, so the replay goes on as far as it can do no harm: to the checkpoint, which
- * then replaces the state, or else to the last committed entry. There the node fetches a peer's snapshot, or stops.
+ * <p>Later entries may excuse a contradiction, so the replay goes on as far as it can do no harm: to the checkpoint,
+ * which then replaces the state, or else to the last committed entry. There the node fetches a peer's snapshot, or
+ * stops.
  */
 @NodeScope
 final class ReplayCheck {
     private static final Log LOG = Log.of(ReplayCheck.class);
 
-    /** How long a node asks its peers at least. It also waits as long as its own replay took, for they may replay too. */
+    /**
+     * How long a node asks its peers at least. It also waits as long as its own replay took, for they may replay too.
+     */
     private static final int MIN_TIMEOUTS_FOR_PEERS = 10;
 
     private final NodeSettings settings;

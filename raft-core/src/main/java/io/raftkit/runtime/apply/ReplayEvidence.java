@@ -171,7 +171,9 @@ final class ReplayEvidence {
         }
     }
 
-    /** A version may change results, so the claim of another one counts only if this node has run that version there. */
+    /**
+     * A version may change results, so the claim of another one counts only if this node has run that version there.
+     */
     private boolean counts(Claim claim, LogEntry entry) {
         int own = settings.levels().application();
         return claim.version() == own
@@ -195,8 +197,8 @@ final class ReplayEvidence {
     }
 
     /**
-     * A declared state is only kept, so that one hash at the end is enough. Any other state is hashed at once, if that can
-     * excuse results: in each half of what is left of the log, since a log can have very many rounds.
+     * A declared state is only kept, so that one hash at the end is enough. Any other state is hashed at once, if that
+     * can excuse results: in each half of what is left of the log, since a log can have very many rounds.
      */
     private Round begin(long index, long left) {
         Round round = new Round(index, hasher.captureDeclared());
@@ -243,7 +245,9 @@ final class ReplayEvidence {
         });
     }
 
-    /** Compares the present state with the checkpoint of the same entry, if there is cause, and then runs {@code next}. */
+    /**
+     * Compares the present state with the checkpoint of the same entry, if there is cause, and then runs {@code next}.
+     */
     void compareCheckpoint(Runnable next) {
         boolean haveResultsChanged = mismatch != null || checkpoint.contradicts(checksums.fingerprint());
         boolean isExact = hasher.areAllDeclared() && !rollout.isAheadOf(Objects.requireNonNull(state.configuration()));

@@ -20,9 +20,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the members' states before entry 1, on the apply loop. The leader puts its {@link InitialStateDigest} into the
- * log, and another member only if its own differs. The leader reports a difference, but no member is marked as wrong: if
- * only one member was started with existing data, the minority is right.
+ * Compares the members' states before entry 1, on the apply loop. The leader puts its {@link InitialStateDigest} into
+ * the log, and another member only if its own differs. The leader reports a difference, but no member is marked as
+ * wrong: if only one member was started with existing data, the minority is right.
  */
 @NodeScope
 final class FirstStates {

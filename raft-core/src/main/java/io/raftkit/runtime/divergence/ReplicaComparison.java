@@ -36,11 +36,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes this node's {@link Statement}s, and reports what follows from those of all members (ADR 0031). On the apply loop,
- * unless stated.
+ * Makes this node's {@link Statement}s, and reports what follows from those of all members (ADR 0031). On the apply
+ * loop, unless stated.
  *
- * <p>Each step compares what the node has to say with the {@link Disputes}, and proposes the first thing that they lack.
- * So a lost statement is made again, and a node that has nothing to say sets no timer.
+ * <p>Each step compares what the node has to say with the {@link Disputes}, and proposes the first thing that they
+ * lack. So a lost statement is made again, and a node that has nothing to say sets no timer.
  */
 @NodeScope
 public final class ReplicaComparison {
@@ -111,8 +111,8 @@ public final class ReplicaComparison {
     }
 
     /**
-     * The differences of this node and, while it leads, of the other members, except those that are only suspected. From
-     * any thread.
+     * The differences of this node and, while it leads, of the other members, except those that are only suspected.
+     * From any thread.
      */
     public List<ReplicaDifference> differences() {
         Stream<ReplicaDifference> own = Stream.ofNullable(condition.now().divergence())

@@ -35,7 +35,9 @@ final class Rounds {
     /** About seven minutes by default. */
     private static final int MAX_PAUSE_HEARTBEATS = 4_096;
 
-    /** A pause that doubles with each round: harmless differences tend to recur, and so do those that await a repair. */
+    /**
+     * A pause that doubles with each round: harmless differences tend to recur, and so do those that await a repair.
+     */
     private final class Backoff {
         private int heartbeats;
         private long since;
@@ -206,8 +208,8 @@ final class Rounds {
     }
 
     /**
-     * Whether the state has changed since the last round, and this node is the one to have it hashed again. An only member
-     * hashes any state on the heap: no other member could show that its results vary harmlessly.
+     * Whether the state has changed since the last round, and this node is the one to have it hashed again. An only
+     * member hashes any state on the heap: no other member could show that its results vary harmlessly.
      */
     private boolean wantsRoutine(boolean isLeader) {
         Disputes table = state.disputes();

@@ -19,8 +19,8 @@ import jakarta.inject.Inject;
 import java.util.List;
 
 /**
- * Decides whether an upgraded node can compare its declared state with members that run the active version, and keeps it
- * unready until the first comparison, so that a rollout can stop at this node.
+ * Decides whether an upgraded node can compare its declared state with members that run the active version, and keeps
+ * it unready until the first comparison, so that a rollout can stop at this node.
  */
 @NodeScope
 final class UpgradeCheck {

@@ -23,7 +23,9 @@ import jakarta.inject.Inject;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** This node's part in the running round: it hashes the state, testifies, and waits for the others. On the apply loop. */
+/**
+ * This node's part in the running round: it hashes the state, testifies, and waits for the others. On the apply loop.
+ */
 @NodeScope
 final class Witness {
     /** A hash that takes longer is announced. So after this time, each member that runs has said something. */

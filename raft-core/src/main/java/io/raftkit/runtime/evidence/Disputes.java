@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>One round runs at a time. After each testimony, {@link Evidence} judges all members again, by their standings
- * before the round and its testimonies so far. So the order of the testimonies does not matter, and a round needs no end.
+ * before the round and its testimonies so far. So the order of the testimonies does not matter, and a round needs no
+ * end.
  */
 public final class Disputes {
     private ClusterId cluster = ClusterId.NONE;
@@ -187,8 +188,8 @@ public final class Disputes {
     }
 
     /**
-     * The last entry after which all members have begun their checksums anew: that of disputed or overridden results, of
-     * a notice, or of new levels. So a difference that was repaired does not show in later claims.
+     * The last entry after which all members have begun their checksums anew: that of disputed or overridden results,
+     * of a notice, or of new levels. So a difference that was repaired does not show in later claims.
      */
     public long settledTo() {
         return settledTo;

@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>A member is a witness unless it got its state from another member at or after the first difference: a copy of a
- * wrong state agrees with its source, and proves nothing. Once an operator has accepted a state, no member counts against
- * it, until the states are equal or all other members have been rebuilt or accepted too.
+ * wrong state agrees with its source, and proves nothing. Once an operator has accepted a state, no member counts
+ * against it, until the states are equal or all other members have been rebuilt or accepted too.
  */
 public final class Evidence {
     /** The most members that a description lists on each side, so that it fits into a line. */
@@ -387,7 +387,9 @@ public final class Evidence {
         return new Divergence(difference(majority), verdict, majority, describe());
     }
 
-    /** Names the disputed results if they are what differs, and otherwise the state. An open difference keeps its range. */
+    /**
+     * Names the disputed results if they are what differs, and otherwise the state. An open difference keeps its range.
+     */
     private ReplicaDifference difference(List<NodeId> majority) {
         Mismatch disputed = table.mismatch();
         if (disputed != null && (open == null ? lacksResultMajority() : isAbout(open, disputed))) {
@@ -433,7 +435,8 @@ public final class Evidence {
             return "Its state cannot be hashed, so only the results are known to differ";
         }
         if (hashed.size() < 2) {
-            return "The states could not be compared yet: that needs other members that answer, and capture their states";
+            return "The states could not be compared yet: that needs other members that answer, and capture their"
+                    + " states";
         }
         boolean isDeclared = hashOf(own).declared() != StateHash.NONE;
         boolean isWhole = hashOf(own).strict() != StateHash.NONE;

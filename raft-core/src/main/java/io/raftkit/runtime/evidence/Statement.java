@@ -108,8 +108,8 @@ public sealed interface Statement {
     }
 
     /**
-     * A change of a member's standing that the log cannot derive: its state was accepted or replaced, or it has stored a
-     * verdict that the log lacks.
+     * A change of a member's standing that the log cannot derive: its state was accepted or replaced, or it has stored
+     * a verdict that the log lacks.
      */
     record Notice(NodeId member, Standing standing) implements Statement {}
 

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Hashes the state. As for a snapshot, but never at the same time, the state is captured on the apply loop, and read on
- * the snapshot loop at the configured rate. A result is empty if that fails, because a comparison must never stop a node.
- * There is none if a snapshot is restored meanwhile. Used on the apply loop.
+ * the snapshot loop at the configured rate. A result is empty if that fails, because a comparison must never stop a
+ * node. There is none if a snapshot is restored meanwhile. Used on the apply loop.
  */
 @NodeScope
 public final class StateHasher {

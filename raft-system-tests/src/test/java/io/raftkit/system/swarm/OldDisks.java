@@ -50,8 +50,8 @@ final class OldDisks extends LostWrites {
     }
 
     /**
-     * The product does not repair forgotten votes. One is harmless only if its term has committed an entry that the copy
-     * lacks: the roll call then admits only candidates that have that entry, and so campaign for a later term.
+     * The product does not repair forgotten votes. One is harmless only if its term has committed an entry that the
+     * copy lacks: the roll call then admits only candidates that have that entry, and so campaign for a later term.
      */
     private static boolean mayVoteTwice(Replica replica, LogImage old) {
         LogImage log = replica.disk.log();

@@ -14,8 +14,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 
 /**
- * Once version 2 is active, a further release changes the logic, and perhaps the types too. It is rolled out in a healthy
- * cluster, and perhaps rolled back once. Checks that old commands keep their effect, as VERSIONS.md says.
+ * Once version 2 is active, a further release changes the logic, and perhaps the types too. It is rolled out in a
+ * healthy cluster, and perhaps rolled back once. Checks that old commands keep their effect, as VERSIONS.md says.
  */
 final class ThirdRelease extends Feature {
     private static final String KEEPS_HISTORY = "History Is Not Rewritten";

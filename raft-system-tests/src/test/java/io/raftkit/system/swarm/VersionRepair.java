@@ -195,7 +195,9 @@ final class VersionRepair {
         }
     }
 
-    /** Deploys a build with all guards where the latest release runs. Returns false if that release has them already. */
+    /**
+     * Deploys a build with all guards where the latest release runs. Returns false if that release has them already.
+     */
     boolean addMissingGuards() {
         Application application = swarm.application;
         if (application.logic == Application.Logic.GUARDED) {
