@@ -115,9 +115,9 @@ public final class ReplicaComparison {
      * From any thread.
      */
     public List<ReplicaDifference> differences() {
-        Stream<ReplicaDifference> own = Stream.ofNullable(condition.now().divergence())
-                .filter(Divergence::isReported)
-                .map(Divergence::difference);
+        Divergence found = condition.now().divergence();
+        Stream<ReplicaDifference> own =
+                (found != null && found.isReported()) ? Stream.of(found.difference()) : Stream.empty();
         Stream<ReplicaDifference> others = Stream.concat(logged.stream(), firstStates.differences().stream())
                 .filter(each -> isLeader() && !each.node().equals(settings.self()));
         return Stream.concat(own, others).toList();
