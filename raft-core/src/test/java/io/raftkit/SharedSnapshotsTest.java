@@ -176,7 +176,9 @@ class SharedSnapshotsTest {
         assertThatThrownBy(() -> all.removed("b")).hasMessageContaining("b is removed");
     }
 
-    /** The snapshot of a server without b, whose state is of version 1, and has missed a command and a session's end. */
+    /**
+     * The snapshot of a server without b, whose state is of version 1, and has missed a command and a session's end.
+     */
     private static InputStream withAbsentB(String state, long firstLost) throws IOException {
         ByteArrayOutputStream written = new ByteArrayOutputStream();
         DataOutputStream target = new DataOutputStream(written);

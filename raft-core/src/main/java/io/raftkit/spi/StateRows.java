@@ -23,8 +23,8 @@ public interface StateRows {
 
     /**
      * Freezes the rows of a state on disk, so that members whose results have differed can compare their states. Called
-     * like {@link DurableStateMachine#capture}: directly after a commit, and never while a capture is open. It should be
-     * fast. By default, the state is not compared.
+     * like {@link DurableStateMachine#capture}: directly after a commit, and never while a capture is open. It should
+     * be fast. By default, the state is not compared.
      */
     default Optional<Frozen> freezeRows() {
         return Optional.empty();

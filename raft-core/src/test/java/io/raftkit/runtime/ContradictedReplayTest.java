@@ -395,6 +395,24 @@ class ContradictedReplayTest {
         assertAllKeepTheirEvents();
     }
 
+    @Test
+    void anOnlyMemberWithVaryingResultsSurvivesEachKillAlsoRightAfterASnapshot() {
+        begin(ONE, _ -> new Build(50, _ -> "first process"));
+        pass(1);
+        cluster.get(cluster.node("n1").snapshot());
+        for (int kills = 1; kills <= 3; kills++) {
+            sell(1);
+            failPower();
+            String result = "process " + kills;
+
+            startAll(new Build(50, _ -> result));
+
+            pass(3);
+            assertThat(cluster.node("n1").health().reason()).isEmpty();
+        }
+        assertAllServe(650);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aDeclaredStateShowsAChangeThatNoResultShows(boolean isKilled) {

@@ -115,7 +115,7 @@ final class ApplyCursor {
         }
         checksums.applied(entry.index());
         if (state.disputes().settledTo() == entry.index()) {
-            checksums.restart();
+            checksums.restart(entry.type() == EntryType.CONFIGURATION);
         }
         lastTerm = entry.term();
         lastTimestamp = entry.timestamp();

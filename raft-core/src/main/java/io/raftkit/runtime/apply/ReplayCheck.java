@@ -238,7 +238,7 @@ final class ReplayCheck {
             hasEnded = true;
             condition.setReplay(Replay.CONFIRMED);
             events.holdAfter(Long.MAX_VALUE);
-            comparison.replayed(evidence.overridesClaims());
+            comparison.replayed(evidence.excuse());
             onChange.run();
         }
     }
@@ -263,11 +263,13 @@ final class ReplayCheck {
         Instant now =
                 Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);
         return new ReplayGuard.Stop(settings + " does not serve, because its replay " + evidence.contradiction()
-                + ", and neither a checkpoint nor another member has the earlier state. Nothing is lost. Either start"
-                + " the previous build and stop it cleanly, or take a snapshot with it, which saves that state. Or"
-                + " accept the new results: start each member with acceptResultsBefore=" + now + " or a later time. To"
-                + " change what a command does, raise applicationVersion, and guard the change by"
-                + " context.applicationVersion(). See docs/operations/RECOVERY.md#a-replay-contradicts-the-log");
+                + ", and neither a checkpoint nor another member has the earlier state. Nothing is lost. Either"
+                + " start the previous build and stop it cleanly, or take a snapshot with it, which saves that"
+                + " state. Or accept the new results: start each member with acceptResultsBefore=" + now
+                + " or a later time. To change what a command does, raise applicationVersion, and guard the change"
+                + " by context.applicationVersion(). If the build is unchanged, its results vary: accept them, and"
+                + " leave the varying part out by StateMachine.comparedPart."
+                + " See docs/operations/RECOVERY.md#a-replay-contradicts-the-log");
     }
 
     /** A snapshot or the checkpoint has replaced the state. */

@@ -112,9 +112,12 @@ final class ReplayEvidence {
                         + " other results or events than before";
     }
 
-    /** Whether the node goes on although its results differ from earlier claims. */
-    boolean overridesClaims() {
-        return hasAccepted || (mismatch != null && isHarmless);
+    /** Why the node goes on although its results have changed, if the log does not say that yet; otherwise null. */
+    Statement.@Nullable Reason excuse() {
+        if (hasAccepted) {
+            return Statement.Reason.REPLAY;
+        }
+        return isHarmless && !state.disputes().doResultsVary() ? Statement.Reason.VARIATION : null;
     }
 
     /** Whether no results or events so far have differed from a claim, not even from a disputed one. */
@@ -145,7 +148,7 @@ final class ReplayEvidence {
         switch (statement) {
             case Claim claim
             when mismatch == null && counts(claim, entry) -> {
-                Mismatch found = claim.mismatchWith(checksums, table.settledTo());
+                Mismatch found = claim.mismatchWith(checksums, Math.max(table.settledTo(), state.restoredIndex()));
                 hasDiffered |= found != null;
                 hasAccepted |= found != null && isAccepted(entry.timestamp());
                 mismatch = isAccepted(entry.timestamp()) ? null : found;

@@ -58,7 +58,7 @@ public final class RunChecksums {
      * The running checksums after one entry.
      *
      * @param version the application version that has computed {@code sum}; negative if none has computed all of it
-     * @param total the checksum of the runs before, since the last {@link #restart}
+     * @param total the checksum of the runs before, since the last change of levels
      */
     public record Position(int version, long sum, long total, long lastChange) {
         public static final Position NONE = new Position(NO_VERSION, 0, 0, 0);
@@ -188,10 +188,14 @@ public final class RunChecksums {
         }
     }
 
-    /** Lets no earlier entry count in later checksums. All members do that after the same entry. */
-    public void restart() {
+    /**
+     * Lets no earlier entry count in later checksums. All members do that after the same entry.
+     *
+     * @param resetsFingerprint true at new levels, since a snapshot from before may have no {@link Position}
+     */
+    public void restart(boolean resetsFingerprint) {
+        total = resetsFingerprint ? 0 : mix(total, sum);
         sum = 0;
-        total = 0;
         firstKnown = Math.min(firstKnown, lastApplied + 1);
         otherUpTo = Math.min(otherUpTo, lastApplied);
     }
@@ -226,7 +230,7 @@ public final class RunChecksums {
         return lastChange;
     }
 
-    /** A checksum of all entries since the last {@link #restart}, for a checkpoint; 0 if it is unknown. */
+    /** A checksum of all entries since the last change of levels, for a checkpoint; 0 if it is unknown. */
     public int fingerprint() {
         return isEnabled ? (int) mix(total, sum) | 1 : 0;
     }

@@ -138,10 +138,10 @@ public final class ReplicaComparison {
     }
 
     /** The entries that an earlier process may have applied are behind this node, and their results stand. */
-    public void replayed(boolean hasContradictedClaims) {
+    public void replayed(Statement.@Nullable Reason excuse) {
         hasReplayed = true;
-        if (hasContradictedClaims) {
-            rounds.contradictedClaims();
+        if (excuse != null) {
+            rounds.excuse(excuse);
         }
         follow();
         step();

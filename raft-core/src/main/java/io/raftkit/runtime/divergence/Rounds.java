@@ -30,6 +30,9 @@ final class Rounds {
     /** Ten seconds by default. Large states are hashed less often: see {@link StateHasher#hasRested}. */
     private static final int HEARTBEATS_BETWEEN_ROUTINES = 100;
 
+    /** Less than the time between two claims. */
+    private static final int HEARTBEATS_BETWEEN_URGENT_ROUTINES = 4;
+
     private static final int MIN_PAUSE_HEARTBEATS = 5;
 
     /** About seven minutes by default. */
@@ -68,7 +71,7 @@ final class Rounds {
     private @Nullable Mismatch mismatch;
 
     private long agreedTo;
-    private boolean hasContradictedClaims;
+    private @Nullable Reason excuse;
     private boolean hasWarnedOfVersion;
 
     private boolean hasJoined;
@@ -136,8 +139,7 @@ final class Rounds {
         }
         hasJoined = true;
         joinedAt = clock.nanoTime();
-        hasContradictedClaims &=
-                dispute.reason() != Reason.REPLAY || !dispute.member().equals(settings.self());
+        excuse = dispute.reason() == excuse && dispute.member().equals(settings.self()) ? null : excuse;
         if (dispute.reason() == Reason.RESULTS) {
             ofResults.extend();
         } else if (dispute.reason() == Reason.ROUTINE && !state.disputes().isRoutine()) {
@@ -152,9 +154,9 @@ final class Rounds {
         ofRetrials.heartbeats = 0;
     }
 
-    /** Tells later replays that the claims so far no longer count for this node. */
-    void contradictedClaims() {
-        hasContradictedClaims = true;
+    /** Tells later replays why this one has gone on with other results. */
+    void excuse(Reason reason) {
+        excuse = reason;
         mismatch = null;
     }
 
@@ -162,7 +164,7 @@ final class Rounds {
     boolean hasPlans(boolean isLeader) {
         Disputes table = state.disputes();
         return mismatch != null
-                || hasContradictedClaims
+                || excuse != null
                 || table.standingOf(settings.self()).isSuspected()
                 || (!table.open().isEmpty() && witness.owesTestimony())
                 || wantsRoutine(isLeader);
@@ -189,8 +191,8 @@ final class Rounds {
         if (!isOver && !table.isRoutine()) {
             return null;
         }
-        if (hasContradictedClaims) {
-            return Reason.REPLAY;
+        if (excuse != null) {
+            return excuse;
         }
         if (mismatch != null && ofResults.hasPassed()) {
             return Reason.RESULTS;
@@ -208,9 +210,17 @@ final class Rounds {
     }
 
     /**
-     * Whether the state has changed since the last round, and this node is the one to have it hashed again. An only
-     * member hashes any state on the heap: no other member could show that its results vary harmlessly.
+     * No other member could show that the results of an only member vary harmlessly. So until that is proven, a hash of
+     * any state on the heap follows its claims as closely as the budget allows.
      */
+    private boolean lacksProofOfVariation() {
+        return durability.isLogDurable()
+                && !durability.isStateOnDisk()
+                && !state.disputes().doResultsVary()
+                && peers.members().isEmpty();
+    }
+
+    /** Whether the state has changed since the last round, and this node is the one to have it hashed again. */
     private boolean wantsRoutine(boolean isLeader) {
         Disputes table = state.disputes();
         Standing own = table.standingOf(settings.self());
@@ -220,9 +230,7 @@ final class Rounds {
         if (checksums.lastChange() <= table.hashedAt() || settings.outvoting() == Outvoting.NEVER) {
             return false;
         }
-        boolean isHashed = hasher.hasDeclaredStates()
-                ? table.mustStatesBeEqual()
-                : peers.members().isEmpty() && durability.isLogDurable() && !durability.isStateOnDisk();
+        boolean isHashed = hasher.hasDeclaredStates() ? table.mustStatesBeEqual() : lacksProofOfVariation();
         return (!own.isClear() && hasher.isSupported()) || (isHashed && (isLeader || upgrade.isPossible()));
     }
 
@@ -230,7 +238,9 @@ final class Rounds {
         if (upgrade.delaysReadiness()) {
             return hasher.isFree() || state.disputes().open().isEmpty();
         }
-        int heartbeats = upgrade.isPossible() ? MIN_PAUSE_HEARTBEATS : HEARTBEATS_BETWEEN_ROUTINES;
+        int heartbeats = upgrade.isPossible() || lacksProofOfVariation()
+                ? HEARTBEATS_BETWEEN_URGENT_ROUTINES
+                : HEARTBEATS_BETWEEN_ROUTINES;
         boolean hasPaused = state.disputes().open().isEmpty()
                 ? !hasJoined || (havePassed(heartbeats, joinedAt) && hasher.hasRested(joinedAt))
                 : ofRetrials.hasPassed() && havePassed(MIN_PAUSE_HEARTBEATS, joinedAt) && hasher.hasRested(joinedAt);

@@ -109,7 +109,11 @@ public final class Disputes {
         begin(index);
         hashedAt = index;
         isRoutine = dispute.reason() == Reason.ROUTINE && standings.isEmpty();
-        settledTo = disputed != null || dispute.reason() == Reason.REPLAY ? index : settledTo;
+        doResultsVary |= dispute.reason() == Reason.VARIATION;
+        settledTo = switch (dispute.reason()) {
+            case RESULTS, REPLAY, VARIATION -> index;
+            case ROUTINE, RETRIAL, OVERDUE -> settledTo;
+        };
     }
 
     /** Ends the running round, whose verdicts stand. */

@@ -71,8 +71,10 @@ public sealed interface Statement {
         RETRIAL,
         /** It has waited too long for testimonies. The round before ends without them. */
         OVERDUE,
-        /** It continues with a replay whose results contradict the earlier claims, which no longer count. */
-        REPLAY
+        /** It has accepted the new results of a replay, so the earlier claims no longer count for it. */
+        REPLAY,
+        /** Its replay has reached an equal state with other results, which proves that results vary. */
+        VARIATION
     }
 
     /**

@@ -241,7 +241,9 @@ public final class PendingProposals {
         }
     }
 
-    /** Proposes a session request that this node makes itself, not on behalf of a client. It waits behind no commands. */
+    /**
+     * Proposes a session request that this node makes itself, not on behalf of a client. It waits behind no commands.
+     */
     public CompletableFuture<Applied> submit(SessionRequest request) {
         ResultWithIndex answer = new ResultWithIndex(isOwnThread);
         inbox.offer(open(request.encode(), true, Proposal.UNCHECKED, answer));

@@ -77,7 +77,7 @@ class RunChecksumsTest {
         RunChecksums checksums = new RunChecksums(true);
         checksums.restored(300, new RunChecksums.Position(7, 1, 0, 0));
         apply(checksums, 301, 310);
-        checksums.restart();
+        checksums.restart(false);
         apply(checksums, 311, 320);
 
         assertThat(checksums.at(310)).isEqualTo(UNKNOWN);

@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Transcripts: each line is an entry, and after the arrow come the standings that are not clear. The first line is entry
- * 10. After each entry, the table and the statement go through their stored form.
+ * Transcripts: each line is an entry, and after the arrow come the standings that are not clear. The first line is
+ * entry 10. After each entry, the table and the statement go through their stored form.
  */
 class DisputesTest {
     private Disputes table = new Disputes();
