@@ -42,6 +42,7 @@ class FirstStatesTest {
 
     private int time = 8;
     private int writesWhileStarting;
+    private boolean hidesResults;
 
     @TempDir
     Path root;
@@ -118,7 +119,8 @@ class FirstStatesTest {
     }
 
     @Test
-    void otherValueIsNamedOnceTheWritesPause() {
+    void otherValueThatNoResultShowsIsNamedOnceTheWritesPause() {
+        hidesResults = true;
         RaftNode first = start("n1", Kind.HEAP, List.of("ada 5"));
         writesWhileStarting = 100;
         start("n2", Kind.HEAP, List.of("ada 7"));
@@ -187,7 +189,13 @@ class FirstStatesTest {
 
     private RaftNode start(String id, Kind kind, List<String> rows) {
         StateMachine machine = switch (kind) {
-            case HEAP, SECOND_OF_TWO -> new Text();
+            case HEAP, SECOND_OF_TWO ->
+                new Text() {
+                    @Override
+                    public Bytes comparedPart(Bytes command, Bytes result) {
+                        return hidesResults ? Bytes.EMPTY : result;
+                    }
+                };
             case DATED -> new Dated();
             case COMPRESSED -> new Compressed();
             case MAPDB -> new Scores(disk.directory(id + "-state"));

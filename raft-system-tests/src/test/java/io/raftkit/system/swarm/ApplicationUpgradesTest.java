@@ -60,6 +60,7 @@ class ApplicationUpgradesTest {
     private Group startWithN3InTheMinority() {
         Application application = swarm.application;
         swarm.begin(cluster, 1); // the fault phase ends before its first action
+        application.hasRows = false; // equal rows would clear n3
         application.second = Release.REMOVES_COMMAND;
         application.wording = machine -> machine.equals(N3) ? " balance" : " balanse";
         AtomicBoolean hasFailed = new AtomicBoolean();
