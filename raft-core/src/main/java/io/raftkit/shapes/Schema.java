@@ -165,12 +165,21 @@ public record Schema(List<Node> nodes) {
         return found == null || found.type < 0 ? Node.OPAQUE : nodes.get(found.type);
     }
 
+    /** A field that a type has lost, and the fields that it has gained. */
+    public record Missing(String field, String type, List<String> gained) {
+        @Override
+        public String toString() {
+            return "the field " + field + " of " + type
+                    + (gained.isEmpty() ? "" : ", which has gained " + String.join(", ", gained));
+        }
+    }
+
     /**
      * Describes the fields of the {@code earlier} schema that the {@code later} one neither writes nor declares as
      * removed; none if the two have different formats.
      */
-    public static List<String> missingFields(Bytes earlier, Bytes later) {
-        List<String> missing = new ArrayList<>();
+    public static List<Missing> missingFields(Bytes earlier, Bytes later) {
+        List<Missing> missing = new ArrayList<>();
         int format = later.isEmpty() ? JSON : later.at(0);
         decode(format, later)
                 .ifPresent(own -> decode(format, earlier)
@@ -178,19 +187,21 @@ public record Schema(List<Node> nodes) {
         return missing;
     }
 
-    private void addMissing(Node now, Schema earlier, Node old, Set<List<Node>> visited, List<String> missing) {
+    private void addMissing(Node now, Schema earlier, Node old, Set<List<Node>> visited, List<Missing> missing) {
         if ((now.kind == Kind.RECORD) != (old.kind == Kind.RECORD) || !visited.add(List.of(old, now))) {
             return;
         }
         for (String name : old.parts.keySet().stream().filter(old::hasField).toList()) {
             if (now.hasField(name)) {
                 addMissing(typeOf(now, name), earlier, earlier.typeOf(old, name), visited, missing);
-            } else if (now.kind == Kind.RECORD && !now.has(name, Role.IGNORED) && !now.reserves(name)) {
+            } else if (now.kind == Kind.RECORD
+                    && !now.has(name, Role.IGNORED)
+                    && !now.has(name, Role.DERIVED)
+                    && !now.reserves(name)) {
                 List<String> gained = now.parts.keySet().stream()
                         .filter(each -> now.hasField(each) && !old.hasField(each))
                         .toList();
-                missing.add("the field " + name + " of " + now.name
-                        + (gained.isEmpty() ? "" : ", which has gained " + String.join(", ", gained)));
+                missing.add(new Missing(name, now.name, gained));
             }
         }
     }

@@ -159,7 +159,29 @@ class RecordedOutputsTest {
 
         roll(Longer.class, version);
 
-        assertRefused(() -> sending(Paid.class), version, "fee of Paid");
+        assertRefused(() -> sending(Paid.class), version + 1, "fee of Paid");
+    }
+
+    @Test
+    void buildThatHasOnlyAddedAFieldIsRolledBack() {
+        begin(Paid.class);
+        roll(Longer.class, 1);
+
+        roll(Paid.class, 1);
+    }
+
+    record Computed(long amount) {
+        @JsonProperty
+        long fee() {
+            return amount / 10;
+        }
+    }
+
+    @Test
+    void fieldThatIsNowComputedIsStillWritten() {
+        begin(Longer.class);
+
+        roll(Computed.class, 2);
     }
 
     @Test
@@ -226,6 +248,7 @@ class RecordedOutputsTest {
         Bytes after = shape(JsonCodec.of(new GenericType<Map<String, Renamed[]>>() {}));
 
         assertThat(Schema.missingFields(before, after))
+                .map(Schema.Missing::toString)
                 .containsExactly("the field amount of Renamed, which has gained cents");
         assertThat(Schema.missingFields(shape(JsonCodec.of(Long.class)), shape(JsonCodec.of(Paid.class))))
                 .isEmpty();

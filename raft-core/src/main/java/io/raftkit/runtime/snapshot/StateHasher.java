@@ -68,6 +68,7 @@ public final class StateHasher {
     private long restores;
     private long restNanos;
     private boolean hasFailed;
+    private boolean lacksFrozenRows;
     private boolean isTesting;
     private long nextTestAt = Long.MIN_VALUE;
     private @Nullable Boolean isRepeatable;
@@ -107,10 +108,12 @@ public final class StateHasher {
 
     /** False for a state on disk of which a part has no rows: its capture depends on the layout of its files. */
     public boolean isSupported() {
-        return !application.isOnDisk()
-                || application.stack().layers(StateMachineLayer.class).stream()
-                        .allMatch(layer -> layer instanceof StateRows
-                                || !layer.wrappedStateMachines().isEmpty());
+        if (!application.isOnDisk() || lacksFrozenRows) {
+            return !lacksFrozenRows;
+        }
+        return application.stack().layers(StateMachineLayer.class).stream()
+                .allMatch(layer -> layer instanceof StateRows
+                        || !layer.wrappedStateMachines().isEmpty());
     }
 
     /** Whether the state is on the heap, and some of it is declared. */
@@ -299,7 +302,9 @@ public final class StateHasher {
         List<Capture> captures = new ArrayList<>();
         List<StateRows.Frozen> rows = new ArrayList<>();
         for (StateRows machine : application.isOnDisk() ? application.listingRows() : List.<StateRows>of()) {
-            rows.add(machine.freezeRows().orElseThrow(() -> new IOException("it does not implement freezeRows")));
+            Optional<StateRows.Frozen> frozen = machine.freezeRows();
+            lacksFrozenRows |= frozen.isEmpty();
+            rows.add(frozen.orElseThrow(() -> new IOException("it does not implement freezeRows")));
             open.add(rows.getLast());
         }
         for (StateMachine part : application.isOnDisk() ? List.<StateMachine>of() : application.parts()) {

@@ -65,7 +65,11 @@ public final class OutputSchemas {
             boolean isFirst = part.name().equals(own.parts().getFirst().name());
             Bytes recorded =
                     new Declaration(0, ofKind).part(part.name(), isFirst).state();
-            missing.addAll(Schema.missingFields(recorded, part.state()));
+            // Within one version, a build that only lacks fields may be the one before they were added.
+            Schema.missingFields(recorded, part.state()).stream()
+                    .filter(each ->
+                            active.version() < own.version() || !each.gained().isEmpty())
+                    .forEach(each -> missing.add(each.toString()));
         }
         if (!missing.isEmpty()) {
             throw new InvalidRequestException("clients of version " + active.version() + " would read fields of"

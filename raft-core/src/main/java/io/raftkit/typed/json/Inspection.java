@@ -184,7 +184,9 @@ final class Inspection {
             case PriorityBlockingQueue<?> queue -> queue.comparator();
             default -> null;
         };
-        return comparator != null && !comparator.equals(Comparator.naturalOrder());
+        return comparator != null
+                && !comparator.equals(Comparator.naturalOrder())
+                && !comparator.getClass().getName().equals("com.google.common.collect.NaturalOrdering");
     }
 
     private static String describe(Fact fact) {
