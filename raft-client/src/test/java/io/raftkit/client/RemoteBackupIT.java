@@ -22,8 +22,12 @@ import org.junit.jupiter.api.Timeout;
 class RemoteBackupIT {
     private static final String LARGE = "x".repeat(700_000);
 
+    /** What precedes the state in a snapshot, without sessions, versions and verdicts. */
+    private static final int TABLE_BYTES = 117;
+
     private static String text(SnapshotStream backup) throws IOException {
         try (backup) {
+            backup.state().skipNBytes(TABLE_BYTES);
             return Bytes.wrap(backup.state().readAllBytes()).toUtf8();
         }
     }

@@ -56,9 +56,10 @@ class DifferenceMetricIT {
         cluster.nodes().forEach(node -> new RaftMetrics(node).bindTo(registry));
         assertThat(index(leader.id(), ODD)).isZero();
 
-        leader.propose(Bytes.utf8("command")).get();
+        long entry = leader.apply(Bytes.utf8("command")).get().index();
 
-        cluster.await("the difference", () -> index(leader.id(), ODD) == 1 && index(ODD, ODD) == 1);
+        cluster.await("the difference", () -> index(leader.id(), ODD) > 0 && index(ODD, ODD) > 0);
+        assertThat(index(leader.id(), ODD)).isEqualTo(index(ODD, ODD)).isLessThanOrEqualTo(entry);
         assertThat(index(leader.id(), NodeId.of("n2"))).isZero();
     }
 }

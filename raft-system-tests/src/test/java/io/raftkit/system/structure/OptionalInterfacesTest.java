@@ -33,6 +33,7 @@ class OptionalInterfacesTest {
             "SnapshotStore",
             "SnapshotStoreProvider",
             "StateMachine",
+            "StateMachineLayer", // each state machine is one
             "TimerSource",
             "Transport",
             "Verifier");
