@@ -56,7 +56,7 @@ class BackupCommandIT {
             assertThat(file).doesNotExist();
 
             Tool saved = Tool.run("backup", file, http, "--token-file", token("admin"));
-            assertThat(saved.output()).contains("is verified", "2500000 bytes");
+            assertThat(saved.output()).contains("is verified", "2500117 bytes"); // with the empty table of sessions
             assertThat(Tool.run("backup", file, http).output()).contains("exists: name a new file");
 
             List<Long> progress = new ArrayList<>();
@@ -64,7 +64,7 @@ class BackupCommandIT {
                     server.node().administration(), directory.resolve("again"), (done, total) -> progress.add(done));
             assertThat(again.crc32c())
                     .isEqualTo(SnapshotArchive.verify(file, done -> {}).crc32c());
-            assertThat(progress).isSorted().endsWith(2_500_000L);
+            assertThat(progress).isSorted().endsWith(2_500_117L);
         }
     }
 

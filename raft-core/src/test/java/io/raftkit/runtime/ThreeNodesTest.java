@@ -44,7 +44,7 @@ class ThreeNodesTest {
             loop.runFor(SECOND / 10);
             fewest = Math.min(fewest, loop.timers());
         }
-        assertThat(fewest).isLessThan(4 * nodes.size());
+        assertThat(fewest).isLessThan(4L * nodes.size());
     }
 
     @Test
