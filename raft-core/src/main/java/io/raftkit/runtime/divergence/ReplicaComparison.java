@@ -71,6 +71,7 @@ public final class ReplicaComparison {
 
     private boolean hasReplayed;
     private boolean hasCaughtUp;
+    private boolean hasLoggedVariation;
     private boolean isAsking;
     private boolean isTimerSet;
     private boolean isClaimDue;
@@ -202,6 +203,13 @@ public final class ReplicaComparison {
             return;
         }
         verdict.follow();
+        if (state.disputes().doResultsVary() && !hasLoggedVariation) {
+            hasLoggedVariation = true;
+            LOG.info(
+                    "{}: results vary although the states are equal, so they do not confirm a replay. Leave the"
+                            + " varying part out by StateMachine.comparedPart",
+                    settings);
+        }
         List<ReplicaDifference> before = logged;
         logged = state.disputes().open().stream()
                 .filter(each -> !each.isSuspected())

@@ -62,6 +62,7 @@ class WrongReplayIT {
                 .directory(data)
                 .stateMachine(shop.machine(build))
                 .set("applicationVersion", Integer.toString(version))
+                .set("compareReplicas", "false") // the log would contradict the wrong replay
                 .set("segmentBytes", "64KiB") // so that a compaction deletes files
                 .start();
         RaftNode node = server.node();
