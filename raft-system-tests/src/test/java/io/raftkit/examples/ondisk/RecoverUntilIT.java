@@ -62,6 +62,7 @@ class RecoverUntilIT {
                 .set("group", GROUP.value())
                 .set("segmentBytes", "64KiB")
                 .set("trailingBytes", "0")
+                .set("compareReplicas", "false") // so that the wrong command is the last entry
                 .set("maxReconnectDelay", "50ms")
                 .set("heartbeatInterval", "20ms")
                 .set("electionTimeout", "200ms");
