@@ -59,7 +59,7 @@ class DifferenceMetricIT {
         long entry = leader.apply(Bytes.utf8("command")).get().index();
 
         cluster.await("the difference", () -> index(leader.id(), ODD) > 0 && index(ODD, ODD) > 0);
-        assertThat(index(leader.id(), ODD)).isEqualTo(index(ODD, ODD)).isLessThanOrEqualTo(entry);
+        assertThat(index(leader.id(), ODD)).isEqualTo(index(ODD, ODD)).isLessThanOrEqualTo((double) entry);
         assertThat(index(leader.id(), NodeId.of("n2"))).isZero();
     }
 }
