@@ -122,7 +122,7 @@ record FieldRule(
                 ? "Jackson writes the field " + place + ", but does not read it. Put @JsonProperty(access = READ_ONLY)"
                         + " on it, and add another field if its value must arrive"
                 : "Jackson does not map the field " + place + ". If its value must arrive, put @JsonProperty on it."
-                        + " If accessors of another name carry the value, put @JsonIgnore on the field. If it is no part"
-                        + " of the value, make it transient";
+                        + " If accessors of another name carry the value, put @JsonIgnore on the field. If it is no"
+                        + " part of the value, make it transient";
     }
 }
