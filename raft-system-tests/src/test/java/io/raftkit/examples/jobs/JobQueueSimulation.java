@@ -106,7 +106,8 @@ public final class JobQueueSimulation implements LongConsumer {
 
         /** The time of the log may be off by the skew of the clocks, 2 s. */
         void waitQuietly() {
-            take(20_000);
+            take(31_000);
+            pass(11_000); // the members hash the changed state once, within ten seconds
             await(10_000, "Quiet While Waiting", "the group does not fall quiet", this::isQuiet);
             for (int i = 0; i < 50; i++) {
                 pass(100);
