@@ -351,7 +351,9 @@ class TimersTest {
         assertThat(entries).isLessThan(reason.equals("stays due") ? 6200 + claims : 200);
         assertThat(risks(leader)).singleElement().asString().contains("outer > stuck", reason);
         cluster.pass(ofSeconds(10));
-        assertThat(leader.status().lastIndex()).isLessThanOrEqualTo(entries + 10);
+        assertThat(leader.status().lastIndex())
+                .as("a command per second, and its claim")
+                .isLessThanOrEqualTo(entries + 2 * 10);
         assertThat(leader.timerLateness()).isBetween(Duration.ZERO, ofSeconds(80));
         cluster.awaitLeaderOtherThan(cluster.leaderId());
         assertThat(risks(leader)).isEmpty();
